@@ -14,52 +14,27 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
     /**
      * Log's reply to {@link LogMessage.Fence}: from now on it acknowledges nothing below this term (F3).
      *
-     * @param term Log's fence
-     * @param attempt the attempt number of the request
      * @param last the last entry in Log's memory, durable or not
      * @param members the current configuration, against which a candidate counts its votes
-     * @param mayStand whether this node may campaign
      */
     record Fenced(long term, long attempt, EntryId last, Members members, boolean mayStand) implements Local {}
 
-    /**
-     * Log has received a message of a higher term, and holds it until the fence has moved (F2).
-     *
-     * @param term the higher term
-     */
+    /** Log has received a message of a higher term, and holds it until the fence has moved (F2). */
     record TermSeen(long term) implements Local {}
 
-    /**
-     * Log has received entries from the leader of its fence's term.
-     *
-     * @param term that term
-     * @param leader the leader's name
-     */
+    /** Log has received entries from the leader of its fence's term. */
     record LeaderHeard(long term, String leader) implements Local {}
 
-    /**
-     * Log's configuration has changed, through an append or a truncation.
-     *
-     * @param members the current configuration
-     * @param index the index of its entry
-     * @param mayStand whether this node may campaign
-     */
+    /** Log's configuration has changed, through an append or a truncation. */
     record MembersChanged(Members members, long index, boolean mayStand) implements Local {}
 
-    /**
-     * Log has stopped leading without being asked to, because this node's removal is committed.
-     *
-     * @param term the term that it led
-     */
+    /** Log has stopped leading without being asked to, because this node's removal is committed. */
     record SteppedDown(long term) implements Local {}
 
     /**
      * Asks Election to confirm that this node still leads, and then to notify the Gateway whose reads are waiting. Only
      * a heartbeat round that starts after this message counts.
      *
-     * @param gateway the Gateway's node
-     * @param gatewayId the Gateway's instance id
-     * @param id the Gateway's id for these reads
      * @param index Log's commit index, which that node must apply before it reads
      * @param term the term that Log led when it recorded the index
      */
@@ -68,19 +43,12 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
     /**
      * Log's reply to {@link LogMessage.HealthProbe}.
      *
-     * @param last the last entry of the log
-     * @param commit the commit index
      * @param writing whether an entry or any other record is waiting for the disk
      * @param written the sequence number of the last write of any kind that the Store has acknowledged
      */
     record LogHealth(EntryId last, long commit, boolean writing, long written) implements Local {}
 
-    /**
-     * A step of a leadership transfer, from Log.
-     *
-     * @param term the term that Log leads
-     * @param step the step
-     */
+    /** A step of a leadership transfer, from Log. */
     record TransferStep(long term, HandOverStep step) implements Local {}
 
     /** The replica is shutting down: transfer leadership if it leads, and stop campaigning. */
@@ -95,15 +63,12 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
 
     /**
      * A heartbeat or heartbeat reply that arrived in a batch with those of other groups. A reply to it is batched too.
-     *
-     * @param wire the message
      */
     record BatchedHeartbeat(Wire wire) implements Local {}
 
     /**
      * A node that this quiescent group relies on has fallen silent.
      *
-     * @param node the node's name
      * @param since the time of the last contact ({@link System#nanoTime})
      */
     record Silent(String node, long since) implements Local {}
@@ -111,8 +76,6 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
     /**
      * A node's process has exited: its connection was closed and a reconnect is refused. Repeated for T while that
      * holds.
-     *
-     * @param node the node's name
      */
     record Gone(String node) implements Local, GatewayMessage {}
 
@@ -125,17 +88,12 @@ public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRe
      */
     record Drained() implements Local {}
 
-    /**
-     * Requests Election's part of the status.
-     *
-     * @param replyTo receives a {@link StatusPart.OfElection}
-     */
+    /** Requests Election's part of the status. */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
 
     /**
      * Suspends lease reads while the members' settings differ, or resumes them.
      *
-     * @param term the term that this node leads
      * @param suspended whether leases must not be used
      */
     record SuspendLease(long term, boolean suspended) implements Local {}

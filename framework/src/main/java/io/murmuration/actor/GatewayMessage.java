@@ -24,7 +24,6 @@ public interface GatewayMessage {
     /**
      * From Election: the leader, as far as this node knows.
      *
-     * @param term the term
      * @param leader the leader's name, or null if none is known
      */
     record LeaderIs(long term, @Nullable String leader) implements GatewayMessage {}
@@ -33,8 +32,6 @@ public interface GatewayMessage {
      * The replica has started or restarted, and reads go to its Machine from now on. A Gateway sends nothing to other
      * nodes until it has the group's id, from this message or from {@link GroupIs}.
      *
-     * @param group the group's id
-     * @param refs the replica's actors
      * @param activity what its Machine spends time on
      */
     record ReplicaUp(UUID group, ReplicaRefs refs, MachineActivity activity) implements GatewayMessage {}
@@ -51,11 +48,7 @@ public interface GatewayMessage {
         }
     }
 
-    /**
-     * The group's id is known although this node is not a member. Commands go to the other nodes.
-     *
-     * @param group the group's id
-     */
+    /** The group's id is known although this node is not a member. Commands go to the other nodes. */
     record GroupIs(UUID group) implements GatewayMessage {}
 
     /**
@@ -102,7 +95,6 @@ public interface GatewayMessage {
     /**
      * A command.
      *
-     * @param command the encoded command
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with the decoded reply
@@ -116,7 +108,6 @@ public interface GatewayMessage {
      * @param local whether the read may return stale data
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
-     * @param outcome completed with the function's result
      * @param forward resubmits the read as a {@link Query}, on a thread for application code; null for a read function
      */
     record Read(
@@ -160,24 +151,18 @@ public interface GatewayMessage {
     /**
      * A query for another node to answer.
      *
-     * @param query the encoded query
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with the decoded reply
      */
     record Query(Encoded query, long askedAt, long deadline, PendingResult outcome) implements Asked {}
 
-    /**
-     * The nodes to which a Gateway without a replica sends requests: the members, as reported by one of them.
-     *
-     * @param nodes their names
-     */
+    /** The nodes to which a Gateway without a replica sends requests: the members, as reported by one of them. */
     record AskThese(List<String> nodes) implements GatewayMessage {}
 
     /**
      * An admin request.
      *
-     * @param adminRequest the requested change
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with the resulting configuration
@@ -189,7 +174,6 @@ public interface GatewayMessage {
      *
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
-     * @param outcome completed with the comparison
      */
     record Verify(long askedAt, long deadline, PendingResult outcome) implements Asked {}
 

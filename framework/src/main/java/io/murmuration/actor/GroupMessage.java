@@ -19,31 +19,18 @@ public interface GroupMessage {
     /** Half an election timeout has passed: repeat the requests that other nodes have not answered. */
     record Tick() implements GroupMessage {}
 
-    /**
-     * The leader's Log needs a node's incarnation. Answered with {@link LogMessage.Met}.
-     *
-     * @param node the node's name
-     */
+    /** The leader's Log needs a node's incarnation. Answered with {@link LogMessage.Met}. */
     record Identify(String node) implements GroupMessage {}
 
-    /**
-     * The leader's Log has added a learner, which must be notified.
-     *
-     * @param peer the learner and its incarnation
-     */
+    /** The leader's Log has added a learner, which must be notified. */
     record Invite(Peer peer) implements GroupMessage {}
 
-    /**
-     * Log's configuration has changed.
-     *
-     * @param members the current configuration
-     */
+    /** Log's configuration has changed. */
     record MembersAre(Members members) implements GroupMessage {}
 
     /**
      * The feature level in the Log has changed.
      *
-     * @param level the level
      * @param predecessors the groups that this one continues
      */
     record LevelIs(int level, Predecessors predecessors) implements GroupMessage {}
@@ -52,8 +39,6 @@ public interface GroupMessage {
      * The application that places the group knows that another one has replaced it.
      *
      * @param group the id of the group that must halt
-     * @param successor the id of the other group
-     * @param nodes that group's voters
      */
     record Supersede(UUID group, UUID successor, List<String> nodes) implements GroupMessage {}
 
@@ -90,32 +75,16 @@ public interface GroupMessage {
      */
     record LeaderKnown(boolean known) implements GroupMessage {}
 
-    /**
-     * A replica has sent a message with another group id.
-     *
-     * @param node the sender
-     */
+    /** A replica has sent a message with another group id. */
     record OtherGroup(String node) implements GroupMessage {}
 
-    /**
-     * An operator no longer wants to be told that a node belongs to another group.
-     *
-     * @param node that node
-     */
+    /** An operator no longer wants to be told that a node belongs to another group. */
     record Dismiss(String node) implements GroupMessage {}
 
-    /**
-     * The replica must halt.
-     *
-     * @param halt the reason
-     */
+    /** The replica must halt. */
     record MustHalt(Halt halt) implements GroupMessage {}
 
-    /**
-     * The deletion of the group is committed.
-     *
-     * @param index the index of its entry
-     */
+    /** The deletion of the group is committed. */
     record Deleted(long index) implements GroupMessage {}
 
     /**

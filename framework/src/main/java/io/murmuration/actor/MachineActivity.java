@@ -100,7 +100,6 @@ public final class MachineActivity {
      * Wraps a Machine's actor to record its activity. The Gateway's reader records reads, because they can also run
      * within the message that applies their index.
      *
-     * @param actor the actor's behavior
      * @param core the actor's Machine, which is read only on the actor's thread
      */
     public Behavior<MachineMessage> of(Behavior<MachineMessage> actor, Machine<?> core) {

@@ -6,13 +6,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The actors of one replica. The group actor sends this to Store, Snapshots, Log, Machine and Election, in that order.
  * The last three drop any message that arrives earlier, which the protocol tolerates like any lost message.
  *
- * @param election the replica's Election
- * @param log its Log
- * @param machine its Machine
- * @param store its Store
- * @param snapshots its Snapshots
  * @param gateway the group's Gateway on this node, which outlives the five above
- * @param group the group actor
  */
 public record ReplicaRefs(
         ActorRef<ElectionMessage> election,

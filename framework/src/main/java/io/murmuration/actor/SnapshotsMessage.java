@@ -20,8 +20,6 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
     /**
      * Load and decode the newest stored snapshot, falling back to older ones if it is corrupt. Sent once, before
      * {@link ReplicaRefs}.
-     *
-     * @param replyTo receives one {@link Stored}
      */
     record LoadNewest(ActorRef<? super Stored> replyTo) implements Local {}
 
@@ -38,7 +36,6 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
      * index.
      *
      * @param index the lowest index that the snapshot must include
-     * @param others the other members
      */
     record Seed(long index, List<Peer> others) implements Local {
         public Seed {
@@ -58,11 +55,7 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
         }
     }
 
-    /**
-     * From Log, with the first fence and after each configuration change.
-     *
-     * @param members the current configuration
-     */
+    /** From Log, with the first fence and after each configuration change. */
     record MembersAre(Members members) implements Local {}
 
     /**
@@ -97,16 +90,10 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
      * Requests a backup.
      *
      * @param index the lowest index that the backup must include
-     * @param result completed with the backup
      */
     record Export(long index, CompletableFuture<Exported> result) implements Waiter {}
 
-    /**
-     * A backup.
-     *
-     * @param info its description
-     * @param file the content of its file
-     */
+    /** A backup. */
     record Exported(BackupInfo info, Blocks file) {}
 
     /**
@@ -116,66 +103,35 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
      */
     record Fetch(Held offer) implements Local {}
 
-    /**
-     * Log's base record for the snapshot at this index is durable.
-     *
-     * @param index the new base of the log
-     */
+    /** Log's base record for the snapshot at this index is durable. */
     record Covered(long index) implements Local {}
 
-    /**
-     * Log has installed the snapshot of {@link Install}.
-     *
-     * @param index the snapshot's index
-     */
+    /** Log has installed the snapshot of {@link Install}. */
     record Installed(long index) implements Local {}
 
-    /**
-     * Log does not need the snapshot of {@link Install}, because it has already committed that index.
-     *
-     * @param index the snapshot's index
-     */
+    /** Log does not need the snapshot of {@link Install}, because it has already committed that index. */
     record Unneeded(long index) implements Local {}
 
-    /**
-     * Requests the snapshot part of the status, which includes the progress of transfers.
-     *
-     * @param replyTo receives a {@link StatusPart.OfSnapshots}
-     */
+    /** Requests the snapshot part of the status, which includes the progress of transfers. */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}
 
     /** Messages from Snapshots to the Log of the same replica. */
     sealed interface ToLog extends LogMessage {}
 
-    /**
-     * A snapshot is durable on this node. Log may drop the entries that it includes, and offer it to followers.
-     *
-     * @param snapshot the snapshot
-     */
+    /** A snapshot is durable on this node. Log may drop the entries that it includes, and offer it to followers. */
     record Compact(Held snapshot) implements ToLog {}
 
-    /**
-     * A snapshot of this node can no longer be read.
-     *
-     * @param id the snapshot's id
-     */
+    /** A snapshot of this node can no longer be read. */
     record Lost(SnapshotId id) implements ToLog, ToMachine {}
 
     /**
      * A pulled snapshot is complete, checked, decoded and durable. Answered with {@link Installed} or {@link Unneeded}.
      *
      * @param last the last entry that it includes
-     * @param members the configuration at that entry
-     * @param image the decoded snapshot, for the Machine
      */
     record Install(EntryId last, Members members, Object image) implements ToLog {}
 
-    /**
-     * A follower is pulling a snapshot of this node, so Log must retain the entries after it.
-     *
-     * @param follower the follower
-     * @param index the snapshot's index
-     */
+    /** A follower is pulling a snapshot of this node, so Log must retain the entries after it. */
     record Pulled(Peer follower, long index) implements ToLog {}
 
     /** Messages from Snapshots to the Machine of the same replica. */
@@ -184,24 +140,15 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
     /** Take a snapshot now, or after the one in progress. */
     record TakeNow() implements ToMachine {}
 
-    /**
-     * The state is mutable: take the snapshot again, with folding paused.
-     *
-     * @param index the index of the abandoned snapshot
-     */
+    /** The state is mutable: take the snapshot again, with folding paused. */
     record NeedsPause(long index) implements ToMachine {}
 
-    /**
-     * The state has been encoded and verified, so folding may resume.
-     *
-     * @param index the snapshot's index
-     */
+    /** The state has been encoded and verified, so folding may resume. */
     record Resume(long index) implements ToMachine {}
 
     /**
      * The snapshot has succeeded or failed, so the next one may be taken.
      *
-     * @param index the snapshot's index
      * @param ok whether this node holds a durable snapshot that reaches this index
      */
     record TakeEnded(long index, boolean ok) implements ToMachine {}
@@ -212,7 +159,6 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
     /**
      * The newest readable snapshot.
      *
-     * @param held the snapshot
      * @param members the configuration at its index
      * @param image the decoded snapshot, for the Machine
      */
@@ -235,7 +181,6 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
      * Snapshots has failed and is stopping. This is its last message to the group actor.
      *
      * @param why the reason, as a sentence
-     * @param cause the exception
      */
     record Failed(String why, Throwable cause) implements GroupMessage {}
 }

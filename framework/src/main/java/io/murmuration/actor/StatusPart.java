@@ -14,7 +14,6 @@ public sealed interface StatusPart {
     /**
      * Election's part.
      *
-     * @param view the core's view
      * @param contacts whom it hears
      */
     record OfElection(View view, Contacts contacts) implements StatusPart {
@@ -36,7 +35,6 @@ public sealed interface StatusPart {
     /**
      * Log's part.
      *
-     * @param view the core's view
      * @param notices what is known of other nodes
      * @param termStarts the first retained entry of each of the newest terms, oldest first
      */
@@ -53,7 +51,6 @@ public sealed interface StatusPart {
      * Machine's part.
      *
      * @param applied the last applied index
-     * @param sessions the number of open sessions
      * @param hasState false while it waits for another member's state
      * @param paused whether folding is paused for a snapshot, hash or copy of the state
      * @param managed its timers, effects and idempotency keys
@@ -65,10 +62,6 @@ public sealed interface StatusPart {
         }
     }
 
-    /**
-     * The part of Snapshots.
-     *
-     * @param view the core's view
-     */
+    /** The part of Snapshots. */
     record OfSnapshots(SnapshotsView view) implements StatusPart {}
 }

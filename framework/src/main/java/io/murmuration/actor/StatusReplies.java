@@ -26,17 +26,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status replies of one replica's actors. The reply of an actor that did not respond in time is null.
  *
- * @param group the group's name
  * @param groupId the group's id, or empty
- * @param node this node's name
  * @param timeoutNanos the election timeout T
  * @param down why the replica is not running, or null while it runs
  * @param trouble why the replica last stopped, if no command has completed since; otherwise empty
  * @param gateway the commands pending at the Gateway, or null if it has not replied
- * @param election the Election actor's reply
- * @param log the Log actor's reply
- * @param machine the Machine actor's reply
- * @param snapshots the Snapshots actor's reply
  * @param notices what is known of other nodes
  * @param contacts whom the Election actor hears
  * @param termStarts the first retained entry of each of the log's newest terms, oldest first
@@ -73,7 +67,6 @@ public record StatusReplies(
      *
      * @param stop why it has stopped, or null if it has not
      * @param why the reason, as a sentence
-     * @param members the known members of the group
      */
     public record Down(ReplicaRole role, @Nullable StopReason stop, String why, List<String> members) {}
 

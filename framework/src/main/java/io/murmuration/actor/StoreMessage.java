@@ -33,11 +33,7 @@ public sealed interface StoreMessage permits ReplicaRefs, StoreMessage.Write, St
         }
     }
 
-    /**
-     * The journal has been replayed. This is the Store's first message to the group actor.
-     *
-     * @param recovered the journal's content
-     */
+    /** The journal has been replayed. This is the Store's first message to the group actor. */
     record Loaded(Recovered recovered) implements GroupMessage {}
 
     /**
@@ -52,11 +48,6 @@ public sealed interface StoreMessage permits ReplicaRefs, StoreMessage.Write, St
     /** Accept no more writes, and stop once those in flight have completed. The group actor watches for the stop. */
     record Finish() implements StoreMessage {}
 
-    /**
-     * From the Store to a write's owner: this write and all earlier ones are durable.
-     *
-     * @param owner the write's owner
-     * @param sequence the write's sequence number
-     */
+    /** From the Store to a write's owner: this write and all earlier ones are durable. */
     record Written(Owner owner, long sequence) implements ElectionMessage, LogMessage, GroupMessage {}
 }

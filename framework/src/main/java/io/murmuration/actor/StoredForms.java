@@ -43,9 +43,7 @@ public final class StoredForms {
     /**
      * The header of a stored snapshot.
      *
-     * @param group the id of its group
      * @param last the last entry that it includes
-     * @param members the group's configuration at that entry
      */
     public record SnapshotHead(UUID group, EntryId last, Members members) {}
 
@@ -59,7 +57,6 @@ public final class StoredForms {
      * Creates a reader that decodes commands with an ActorSystem's serialization. The system need not run any group.
      *
      * @param system the ActorSystem whose serializers and class loader are used
-     * @return the reader
      */
     public static StoredForms of(ClassicActorSystemProvider system) {
         ActorSystem classic = system.classicSystem();
@@ -74,9 +71,6 @@ public final class StoredForms {
      * Decodes a record of a replica's journal. Needs no ActorSystem.
      *
      * @param serializer the identifier of the serializer that wrote it
-     * @param manifest its manifest
-     * @param bytes its bytes
-     * @return the record
      * @throws CodecException if the bytes are not a valid record, or have an unsupported version
      */
     public static StoreRecord record(int serializer, String manifest, byte[] bytes) {
@@ -97,7 +91,6 @@ public final class StoredForms {
      * Decodes the header of a stored snapshot. Needs no ActorSystem.
      *
      * @param beginning the snapshot's first bytes; a few hundred per member are enough
-     * @return the header
      * @throws CodecException if the bytes are not a replica's snapshot, or have an unsupported version
      */
     public static SnapshotHead snapshotHead(ByteBuffer beginning) {
@@ -111,9 +104,6 @@ public final class StoredForms {
 
     /**
      * Checks whether {@code murmuration-cbor} wrote a command. If so, its bytes can be read as CBOR without its class.
-     *
-     * @param command the stored command
-     * @return whether it is plain CBOR
      */
     public static boolean isCbor(Encoded command) {
         return command.serializer() == CborSerializer.IDENTIFIER;
@@ -123,8 +113,6 @@ public final class StoredForms {
      * Decodes a command. Its class must be on the class path, as must any serializer that the configuration binds it
      * to.
      *
-     * @param command the stored command
-     * @return the decoded command
      * @throws CodecException if it cannot be decoded; the message gives the reason
      */
     public Object command(Encoded command) {

@@ -39,8 +39,6 @@ final class Fingerprints {
     /**
      * How the values of a class are hashed.
      *
-     * @param name its stored name
-     * @param seed the hash of that name
      * @param showsHashOrder whether a custom serializer writes a part that may hold a map or set
      * @param onlyAction whether it is a command or effect, and no reply
      */

@@ -136,7 +136,6 @@ public class GroupCodec implements Codec {
      * shows at startup and not with the first message.
      *
      * @param system the ActorSystem whose serialization is used
-     * @param group the group
      * @return a codec for the group's commands, queries, replies and states
      * @throws IllegalArgumentException if a type cannot be encoded; the message names the group, the type, its
      *     component and the remedy
@@ -162,9 +161,6 @@ public class GroupCodec implements Codec {
      * Creates the codec of a client on a node without a replica.
      *
      * @param system the ActorSystem whose serialization is used
-     * @param group the group's name
-     * @param commands the classes of its commands
-     * @param queries the classes of its queries
      * @return a codec for the group's commands and queries and their replies
      * @throws IllegalArgumentException if a type cannot be encoded, as for {@link #forGroup}
      */

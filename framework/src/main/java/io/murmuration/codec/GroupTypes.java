@@ -70,10 +70,6 @@ final class GroupTypes {
     /**
      * Collects the types of a group.
      *
-     * @param machine the group's state machine
-     * @param factory the mapper's type factory
-     * @param bindings the system's serializer bindings
-     * @return the types
      * @throws IllegalArgumentException if a type is unspecific or ambiguous
      */
     static GroupTypes of(StateMachine<?> machine, TypeFactory factory, SerializerBindings bindings) {
@@ -88,11 +84,6 @@ final class GroupTypes {
     /**
      * Collects the types that a client needs, which exclude the state.
      *
-     * @param commands the classes of the commands
-     * @param queries the classes of the queries
-     * @param factory the mapper's type factory
-     * @param bindings the system's serializer bindings
-     * @return the types
      * @throws IllegalArgumentException if a type is unspecific or ambiguous
      */
     static GroupTypes ofClient(

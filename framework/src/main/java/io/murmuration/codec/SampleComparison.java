@@ -20,8 +20,6 @@ final class SampleComparison {
      * Finds the first difference.
      *
      * @param path the name of the value in the result
-     * @param before the original
-     * @param after the decoded copy
      * @return a phrase that names the part that differs, or null if none does
      */
     static @Nullable String difference(String path, @Nullable Object before, @Nullable Object after) {

@@ -69,7 +69,6 @@ final class SampleValues {
     /**
      * Builds a sample.
      *
-     * @param type the type
      * @return a value whose optionals are present and whose collections have one element, except where the type is
      *     recursive
      * @throws NoSample if the type is unsupported, or its constructor rejects the sample values

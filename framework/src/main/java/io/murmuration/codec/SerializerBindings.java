@@ -29,12 +29,7 @@ final class SerializerBindings {
         this.bound = bound;
     }
 
-    /**
-     * Reads the bindings of an ActorSystem.
-     *
-     * @param system the system
-     * @return its bindings
-     */
+    /** Reads the bindings of an ActorSystem. */
     static SerializerBindings of(ActorSystem<?> system) {
         Serialization serialization = SerializationExtension.get(system);
         ClassLoader loader =
@@ -61,7 +56,6 @@ final class SerializerBindings {
     /**
      * Finds the serializer that a class is bound to.
      *
-     * @param type the class
      * @return the serializer that the configuration names, or null if it names none or {@code murmuration-cbor}
      * @throws CodecException if the configuration names Java serialization
      */

@@ -49,7 +49,6 @@ final class TypeCheck {
     /**
      * Checks the initial state.
      *
-     * @param initial the state machine's initial state
      * @throws IllegalArgumentException if it cannot be encoded and decoded
      */
     void initial(Object initial) {

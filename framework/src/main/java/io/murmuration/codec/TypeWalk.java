@@ -71,7 +71,6 @@ final class TypeWalk {
      * Visits a type.
      *
      * @param where where it was found, for error messages
-     * @param type the type
      * @throws IllegalArgumentException if it cannot be encoded and decoded
      */
     void visit(String where, JavaType type) {

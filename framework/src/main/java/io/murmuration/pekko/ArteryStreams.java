@@ -24,7 +24,6 @@ public final class ArteryStreams {
         return ((ArteryTransport) ((RemoteActorRefProvider) system.provider()).transport()).materializer();
     }
 
-    /** Returns the actors of a materializer's abandoned streams. */
     public static List<ActorRef> abandoned(Materializer materializer) {
         return CollectionConverters.asJavaCollection(((ActorRefWithCell) materializer.supervisor()).children()).stream()
                 .filter(ArteryStreams::isAbandoned)

@@ -16,8 +16,6 @@ import org.apache.pekko.event.NoMarkerLogging$;
  *
  * <p>An actor cannot do that job. Artery caches the reference that it once resolved for a path and offers no way to
  * evict it, so a path whose actor has stopped stays dead for other nodes even after a new actor takes the name.
- *
- * @param <T> the type of the messages to forward
  */
 @SuppressWarnings("serial") // Pekko serializes a reference as its path
 public final class ForwardingRef<T> extends VirtualPathContainer {

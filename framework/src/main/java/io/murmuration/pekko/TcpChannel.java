@@ -19,7 +19,6 @@ import scala.runtime.BoxedUnit;
 /**
  * A socket of Pekko's TCP extension that waits to be polled. Pekko has no setting for who polls a socket.
  *
- * @param channel the socket
  * @param interest the initial operations of its {@link SelectionKey}
  * @param actor the actor that reads and writes it
  * @param leaveToPekko registers it with Pekko's own selector

@@ -57,11 +57,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
     private final Backups backups;
     private final Duration waitMax;
 
-    /**
-     * Creates the routes. Called by Pekko Management.
-     *
-     * @param system the node's ActorSystem
-     */
+    /** Creates the routes. Called by Pekko Management. */
     public AdminRoutes(ExtendedActorSystem system) {
         this.system = system;
         this.node = new LocalNode(system);

@@ -26,12 +26,7 @@ public final class ConsoleRoutes {
         this.views = ClusterViews.of(system);
     }
 
-    /**
-     * Returns the routes of a node. They work whether or not it has a management port.
-     *
-     * @param node the running node
-     * @return the routes
-     */
+    /** Returns the routes of a node. They work whether or not it has a management port. */
     public static ConsoleRoutes of(MurmurationNode node) {
         return of(node.system());
     }
@@ -40,7 +35,6 @@ public final class ConsoleRoutes {
      * Returns the routes of your own ActorSystem. From this call on, the node also answers the consoles of other nodes.
      *
      * @param system the node's ActorSystem, classic or typed
-     * @return the routes
      */
     public static ConsoleRoutes of(ClassicActorSystemProvider system) {
         return new ConsoleRoutes(system);
@@ -51,7 +45,6 @@ public final class ConsoleRoutes {
      * {@code murmuration/groups/GROUP}. It rejects all other paths.
      *
      * @param group the name of the only group to show; it may be started later
-     * @return the route
      */
     public Route group(String group) {
         ConsoleFiles files = ConsoleFiles.of(system.classicSystem());

@@ -34,7 +34,6 @@ final class ReplicaDrain {
     /**
      * The node's part in one service, as last read.
      *
-     * @param listed whether the placement lists the node
      * @param empty whether no group depends on it any more. Only a node that is down may still have data then
      */
     private record Share(

@@ -16,8 +16,6 @@ import org.apache.pekko.pattern.Patterns;
 /**
  * Asks all replicas on this node at once. A node with a sharded service asks the unhealthy ones a second time: a move
  * may have begun or ended during the first, and a leadership transfer leaves followers without a leader for a moment.
- *
- * @param <T> the answer of one replica
  */
 public final class ReplicaSurvey<T> {
     private static final Duration SECOND_LOOK_AFTER = Duration.ofMillis(250);

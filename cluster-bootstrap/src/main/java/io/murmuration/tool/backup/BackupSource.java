@@ -19,12 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 
-/**
- * A backup file whose checksums have been verified.
- *
- * @param head the header of its snapshot
- * @param snapshotBytes the size of its snapshot
- */
+/** A backup file whose checksums have been verified. */
 public record BackupSource(Path file, BackupInfo info, SnapshotHead head, long snapshotBytes) {
     /** Reads the whole file. */
     public static BackupSource check(Path file) throws IOException {

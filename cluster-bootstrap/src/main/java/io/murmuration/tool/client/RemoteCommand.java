@@ -102,7 +102,6 @@ public abstract class RemoteCommand implements Callable<Integer> {
         return Duration.ofNanos(System.nanoTime() - began);
     }
 
-    /** The value of {@code --group}. */
     public final Optional<String> group() {
         if (group != null && !isGroupName(group)) {
             throw CommandException.unusable("The group name \"" + group

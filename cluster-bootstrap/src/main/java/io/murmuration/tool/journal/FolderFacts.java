@@ -20,12 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that an inspection reports about a data directory, except the entries themselves.
  *
- * @param folder its path
  * @param node the node that owns it; empty if that cannot be read
- * @param segments the journal's files
  * @param streams the persistence ids
  * @param replicas the recovered state of each replica
- * @param snapshots the snapshots
  * @param damages each corrupt location
  * @param lost what the corruption has destroyed
  * @param tornTail the incomplete write that a crash left, or null
@@ -49,7 +46,6 @@ record FolderFacts(
     /**
      * A snapshot and its position in the log.
      *
-     * @param entry the snapshot file
      * @param group the group's name; empty if the snapshot does not belong to a replica
      * @param last the last entry that it includes, or null if that cannot be read
      */

@@ -17,10 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one replica, recovered from the journal by the replica's own replay rules.
  *
- * @param name the group and node
  * @param id the group's id, or null if this node has no record of its bootstrap
  * @param incarnation this node's incarnation in the group, or null if it has none
- * @param ballot term and vote
  * @param base the last compacted entry
  * @param log the log, in runs of one term each
  * @param members the latest configuration, committed or not
@@ -38,13 +36,7 @@ public record ReplicaFacts(
         @Nullable String wrong,
         List<LostIndices> lost) {
 
-    /**
-     * The replica that a persistence id belongs to.
-     *
-     * @param persistenceId the persistence id as stored
-     * @param group the group
-     * @param node the node
-     */
+    /** The replica that a persistence id belongs to. */
     public record Name(String persistenceId, String group, String node) {
         private static final Pattern FORM = Pattern.compile("murmuration\\|([^|]+)\\|([^|]+)(\\|[^|]+)?");
 
@@ -57,13 +49,7 @@ public record ReplicaFacts(
         }
     }
 
-    /**
-     * Consecutive entries of one term.
-     *
-     * @param term the term
-     * @param first the first index
-     * @param last the last index
-     */
+    /** Consecutive entries of one term. */
     record TermRun(long term, long first, long last) {}
 
     /**

@@ -10,12 +10,7 @@ import java.util.stream.Stream;
 /**
  * What a survivor holds of one group. Survivors exchange it in their JSON plans, so the components' names are fixed.
  *
- * @param group the group's name
- * @param self the replica
- * @param id the group's id
  * @param predecessors the groups from which this one was recovered
- * @param lastTerm the term of the last entry
- * @param lastIndex the index of the last entry
  * @param voters the voters of the latest configuration
  * @param outgoing the old voters during a membership change
  * @param learners the members that do not vote

@@ -31,10 +31,7 @@ import java.util.stream.Collectors;
 /**
  * What one replica has stored, read by the rules of its own start.
  *
- * @param name the group and node
- * @param journal its journal, reconciled with its snapshot
  * @param snapshot the last index of the snapshot from which it starts, or 0 if it starts from the initial state
- * @param highestSequenceNr the end of its journal
  * @param snapshotOwners the persistence ids of all its snapshots, including those of other incarnations
  */
 record Survivor(
@@ -151,8 +148,6 @@ record Survivor(
     /**
      * Replaces the replica with the only member of a new group. One atomic journal write makes the switch, so a node
      * that starts after a crash finds either the old replica or the new one.
-     *
-     * @return the new group's id
      */
     UUID recover(OfflineStorage storage, EntryId start) throws IOException {
         requireUnchanged(storage);

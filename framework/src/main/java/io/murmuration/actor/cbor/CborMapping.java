@@ -59,7 +59,6 @@ public final class CborMapping {
     /**
      * Creates the mapping of a type.
      *
-     * @param plain the application's mapper
      * @param tagged that mapper with {@code TaggedEncodingModule}
      * @param sorting that mapper with {@code SortedModule} as well
      * @param migrating the tagged mapper with {@link MigrationModule}

@@ -129,7 +129,6 @@ public final class Migrations {
     /**
      * Finds out how to read a stored manifest.
      *
-     * @param manifest the manifest
      * @param known whether a class with this Java name may be decoded
      * @param forms returns the mapping of a type, given its canonical Java name, or null if there is none
      * @return the mapping, which runs any migrations when it reads; null if the type is unknown

@@ -28,11 +28,7 @@ public final class EventLoop implements Executor {
     /** Handles the readiness events of a channel. */
     @FunctionalInterface
     public interface Handler {
-        /**
-         * Called on the loop's thread when the channel is ready.
-         *
-         * @param key the selection key with the ready operations
-         */
+        /** Called on the loop's thread when the channel is ready. */
         void ready(SelectionKey key);
     }
 

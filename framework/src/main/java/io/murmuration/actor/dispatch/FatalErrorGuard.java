@@ -9,8 +9,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * Drops all further messages of an actor once its handler has thrown, because its state may be half updated. After a
  * fatal error such as {@link OutOfMemoryError}, Pekko neither stops nor restarts the actor. It exits the JVM, which
  * takes seconds, and keeps delivering messages meanwhile.
- *
- * @param <M> the actor's message type
  */
 public final class FatalErrorGuard<M> extends BehaviorInterceptor<M, M> {
     private boolean changing;

@@ -62,11 +62,7 @@ public final class PendingResult {
         return (CompletionStage<T>) future;
     }
 
-    /**
-     * The exclusive right to complete a result. Completing it runs the caller's continuations.
-     *
-     * @param result the claimed result
-     */
+    /** The exclusive right to complete a result. Completing it runs the caller's continuations. */
     public record Claim(PendingResult result) {
         public void complete(@Nullable Object value) {
             result.report(null);

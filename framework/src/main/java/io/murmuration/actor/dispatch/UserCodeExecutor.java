@@ -42,7 +42,6 @@ final class UserCodeExecutor implements Executor {
     /**
      * Creates an executor.
      *
-     * @param fallback the fallback pool
      * @param cores the number of cores available to this process
      * @param clock returns the time in nanoseconds
      */

@@ -9,9 +9,7 @@ import java.util.UUID;
 /**
  * Identifies a replica in its messages.
  *
- * @param group the group's name
  * @param id the group's id, which differs between groups of the same name
- * @param self this node and its incarnation
  */
 public record ReplicaId(String group, UUID id, Peer self) {
     /** Wraps a message of this replica. */

@@ -41,8 +41,6 @@ public final class ReplicaLifecycle {
     /**
      * The settings of the replica.
      *
-     * @param initialMembers the initial members
-     * @param mayBootstrap whether this node may bootstrap the group
      * @param bootstrapsOnce whether only this process may
      */
     public record Settings(

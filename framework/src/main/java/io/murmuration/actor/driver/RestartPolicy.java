@@ -23,8 +23,6 @@ final class RestartPolicy {
     /**
      * Describes a replica's failure.
      *
-     * @param actor the name of the actor that failed
-     * @param cause the exception
      * @return a sentence, which does not name the actor if the application's fold failed
      */
     static String words(String actor, Throwable cause) {

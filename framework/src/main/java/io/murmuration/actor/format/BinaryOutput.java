@@ -33,18 +33,12 @@ public final class BinaryOutput {
      *
      * @param buffer a heap or direct buffer of any byte order; an overflow exception propagates, because Artery detects
      *     oversized messages by it
-     * @return the writer
      */
     public static BinaryOutput into(ByteBuffer buffer) {
         return new BinaryOutput(buffer, null);
     }
 
-    /**
-     * Creates a writer that appends to blocks, for output that may be too large for an array.
-     *
-     * @param blocks the destination
-     * @return the writer
-     */
+    /** Creates a writer that appends to blocks, for output that may be too large for an array. */
     static BinaryOutput into(Blocks.Builder blocks) {
         return new BinaryOutput(null, blocks);
     }

@@ -10,11 +10,8 @@ import java.util.function.ToIntFunction;
  * @param manifest one or two characters that name the type on the wire or on disk; never reused for another type
  * @param oldest the oldest version that {@code reader} supports
  * @param version the newest version that {@code reader} supports
- * @param type the class of the values
- * @param writer writes the fields
  * @param reader reads the fields
  * @param versionOf returns the version in which a value is written
- * @param <T> the type of the values
  */
 public record Format<T>(
         String manifest,
@@ -34,33 +31,19 @@ public record Format<T>(
         this(manifest, version, version, type, writer, reader);
     }
 
-    /**
-     * Writes a value.
-     *
-     * @param <T> its type
-     */
+    /** Writes a value. */
     @FunctionalInterface
     interface Writer<T> {
-        /**
-         * Writes the fields.
-         *
-         * @param out the destination
-         * @param value the value to write
-         */
+        /** Writes the fields. */
         void write(BinaryOutput out, T value);
     }
 
-    /**
-     * Reads a value.
-     *
-     * @param <T> its type
-     */
+    /** Reads a value. */
     @FunctionalInterface
     interface Reader<T> {
         /**
          * Reads the fields in the order in which they were written.
          *
-         * @param in the source
          * @return a value equal to the one written
          * @throws MalformedException if the bytes are invalid
          */
@@ -70,23 +53,14 @@ public record Format<T>(
     /**
      * Creates version 1 of a format.
      *
-     * @param manifest names the type
-     * @param type the class of the values
      * @param writer writes the fields
      * @param reader reads the fields
-     * @param <T> the type of the values
-     * @return the format
      */
     static <T> Format<T> first(String manifest, Class<T> type, Writer<T> writer, Reader<T> reader) {
         return new Format<>(manifest, 1, type, writer, reader);
     }
 
-    /**
-     * Writes the fields of a value.
-     *
-     * @param out the destination
-     * @param value an instance of {@link #type}
-     */
+    /** Writes the fields of a value. */
     void write(BinaryOutput out, Object value) {
         writer.write(out, type.cast(value));
     }

@@ -22,7 +22,6 @@ public final class FormatTable<B> {
      * Creates a table.
      *
      * @param serializer the name of the serializer that uses it, for error messages
-     * @param formats the formats
      * @throws IllegalArgumentException if two formats share a manifest or a type
      */
     FormatTable(String serializer, Stream<List<Format<? extends B>>> formats) {
@@ -42,8 +41,6 @@ public final class FormatTable<B> {
     /**
      * Finds the format in which to write a value.
      *
-     * @param value the value
-     * @return its format
      * @throws IllegalArgumentException if it has none
      */
     public Format<? extends B> of(Object value) {
@@ -58,9 +55,7 @@ public final class FormatTable<B> {
     /**
      * Reads the version, and finds the format that supports it.
      *
-     * @param manifest the manifest of the bytes
      * @param in the input, positioned at the leading version byte
-     * @return the format
      */
     Format<? extends B> read(String manifest, BinaryInput in) {
         int version = in.readVersion();
@@ -78,13 +73,7 @@ public final class FormatTable<B> {
         return format;
     }
 
-    /**
-     * Creates the exception that Pekko expects from a serializer for unreadable bytes.
-     *
-     * @param manifest the manifest of the bytes
-     * @param cause the reason
-     * @return the exception to throw
-     */
+    /** Creates the exception that Pekko expects from a serializer for unreadable bytes. */
     NotSerializableException unreadable(String manifest, RuntimeException cause) {
         NotSerializableException unreadable = new NotSerializableException(
                 serializer + " cannot read bytes of manifest \"" + manifest + "\": " + cause.getMessage());

@@ -43,9 +43,7 @@ public final class SnapshotFormat {
     /**
      * Writes a snapshot.
      *
-     * @param snapshot the snapshot
      * @param bytesMax the size limit in bytes
-     * @return its bytes
      * @throws Blocks.TooLargeException if it exceeds the limit
      */
     public static Blocks toBlocks(Snapshot snapshot, long bytesMax) {
@@ -57,8 +55,6 @@ public final class SnapshotFormat {
     /**
      * Reads a snapshot.
      *
-     * @param blocks what {@link #toBlocks} returned
-     * @return an equal snapshot
      * @throws MalformedException if the bytes are invalid
      */
     public static Snapshot fromBlocks(Blocks blocks) {

@@ -166,15 +166,11 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     /**
      * Creates the actor.
      *
-     * @param group the group's name
-     * @param settings the group's settings
      * @param codec decodes replies
      * @param routes the routes to other nodes
-     * @param parent the group actor
      * @param evaluator answers queries from other nodes, or null on a node without a replica
      * @param stopped completed as described in {@link GatewayHandle#stopped}
      * @param leads kept up to date for {@link GatewayHandle#leads}
-     * @return the actor's behavior
      */
     public static Behavior<GatewayMessage> create(
             String group,

@@ -11,13 +11,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * Gives callers on this node access to a Gateway.
  *
- * @param gateway the Gateway
  * @param stopped completed on the Gateway's thread with the reason, as a sentence, once it has stopped and failed every
  *     request that it had received. Messages still in its mailbox are never processed
  * @param featureLevel the level that this node knows to be active in the group
  * @param leads whether the replica is running and believes that it leads
- * @param deletion the progress of the group's deletion
- * @param recorder records the group's metrics
  */
 public record GatewayHandle(
         ActorRef<GatewayMessage> gateway,

@@ -45,11 +45,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Implements {@link Replica} on top of a {@link Gateway}, for a node with a replica. Thread-safe.
- *
- * @param <S> the type of the state
- */
+/** Implements {@link Replica} on top of a {@link Gateway}, for a node with a replica. Thread-safe. */
 @SuppressWarnings("deprecation") // Replica still declares the methods of ReplicaAdmin
 public final class GatewayReplica<S> extends GatewayClient implements Replica<S>, ReplicaAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayReplica.class);

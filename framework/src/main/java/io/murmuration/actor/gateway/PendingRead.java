@@ -87,9 +87,7 @@ final class PendingRead {
     /**
      * Returns a message that names the main cause of the delay.
      *
-     * @param group the group's name
      * @param activity the activity of the current Machine actor
-     * @param leads whether this node is the leader
      * @param unconfirmed the message for a read that no leader has confirmed
      */
     String whyLate(String group, MachineActivity activity, boolean leads, String unconfirmed) {

@@ -23,7 +23,6 @@ public final class QueryEvaluator {
      * Creates the evaluator of a group.
      *
      * @param group the group's name, for error messages
-     * @param machine the group's state machine
      */
     @SuppressWarnings("unchecked")
     public // the group's Machine actor holds states of this state machine

@@ -62,7 +62,6 @@ final class RemoteQueryHandler {
      * Refuses a query, so that the client can try another node.
      *
      * @param wire the envelope that identifies the client
-     * @param query the query
      * @param why the reason, as a sentence
      */
     static void refuse(String node, OutboundRoutes routes, Wire wire, ClientRpc.Query query, String why) {
@@ -75,9 +74,6 @@ final class RemoteQueryHandler {
     /**
      * Answers a query.
      *
-     * @param group the group's id
-     * @param client the node that sent the query
-     * @param query the encoded query
      * @param decoder runs application code off the Gateway's thread
      * @param reader submits a read to this node's Machine, with a callback that reports a delay; called on any thread
      */

@@ -57,8 +57,6 @@ public final class RequestSubmitter {
     /**
      * Creates the submitter of a group.
      *
-     * @param group the group's name
-     * @param handle the group's Gateway on this node
      * @param commands the accepted command classes
      * @param codec encodes commands and queries
      * @param settings the size limits

@@ -121,7 +121,6 @@ public final class ResultTranslator {
      *
      * @param fail the failure from the client core
      * @param trouble why this node's replica last stopped, if no command has completed since; otherwise empty
-     * @param group the group's name
      */
     public static RuntimeException exception(Effect.Fail fail, String trouble, String group) {
         String problem = Remedy.named(fail.sentence(), group);

@@ -14,12 +14,6 @@ final class DeduplicatingLogger {
     private final String prefix;
     private final Set<String> logged = new HashSet<>();
 
-    /**
-     * Creates a logger.
-     *
-     * @param log the underlying logger
-     * @param prefix the group and node
-     */
     DeduplicatingLogger(Logger log, String prefix) {
         this.log = log;
         this.prefix = prefix;

@@ -32,7 +32,6 @@ record RecoveredState(
     /**
      * Reconciles the journal with the snapshot.
      *
-     * @param journal the journal's content
      * @param stored the result of loading the newest snapshot
      * @param reseed whether to ignore the local state and fetch another member's
      */
@@ -61,7 +60,6 @@ record RecoveredState(
         return point.state() == StartingPoint.State.LOST;
     }
 
-    /** Creates the replica's Machine. */
     <S> Machine<S> machine(ReplicaContext context, StateMachine<S> machine, Codec codec) {
         MachineSettings settings = MachineSettings.DEFAULT
                 .withSnapshotBytes(context.settings().snapshotEveryBytes())

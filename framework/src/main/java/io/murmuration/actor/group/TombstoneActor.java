@@ -57,7 +57,6 @@ public final class TombstoneActor {
     /**
      * The node's one TombstoneActor.
      *
-     * @param settings name the node and its plugins
      * @param runs whether a group of a name runs on this node, and so answers for itself
      * @param groupOn the sender to a group on a node, by their names
      */

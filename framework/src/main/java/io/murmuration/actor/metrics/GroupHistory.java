@@ -30,7 +30,6 @@ public final class GroupHistory {
      * One change.
      *
      * @param atMillis this node's wall-clock time
-     * @param kind what has changed
      * @param term the latest term that had been reported by then, or 0
      * @param leader the leader that this node knew afterwards, or null
      * @param role the role that this node took, or null if the change is of another kind

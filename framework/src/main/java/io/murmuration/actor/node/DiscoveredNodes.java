@@ -28,7 +28,6 @@ public final class DiscoveredNodes implements Extension {
      * Returns the instance of an ActorSystem.
      *
      * @param system the node's ActorSystem, classic or typed
-     * @return the system's single instance
      */
     public static DiscoveredNodes get(ClassicActorSystemProvider system) {
         return ID.get(system);
@@ -47,7 +46,6 @@ public final class DiscoveredNodes implements Extension {
     /**
      * Records where a node is running now.
      *
-     * @param node its name
      * @param address its Artery {@code host:port}
      */
     public void found(String node, String address) {
@@ -57,7 +55,6 @@ public final class DiscoveredNodes implements Extension {
     /**
      * Looks a node up in the directory.
      *
-     * @param node its name
      * @return its Artery {@code host:port}, from any source; empty if it is unknown
      */
     public Optional<String> addressOf(String node) {

@@ -27,24 +27,16 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> implements H
     /**
      * Adds a message from a group's Election to the batch for another node.
      *
-     * @param group the group's name
-     * @param node the destination node
      * @param wire a heartbeat or a heartbeat reply
      */
     record Post(String group, String node, Wire wire) {}
 
-    /**
-     * A group's Election has started on this node.
-     *
-     * @param group the group's name
-     * @param election receives the group's messages
-     */
+    /** A group's Election has started on this node. */
     record Register(String group, ActorRef<ElectionMessage> election) {}
 
     /**
      * Sets the nodes that a quiescent group relies on.
      *
-     * @param group the group's name
      * @param nodes the nodes, or empty if the group is active again
      */
     record Rely(String group, List<String> nodes) {}
@@ -79,10 +71,8 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> implements H
     /**
      * Creates the actor, of which each node has one.
      *
-     * @param node this node's name
      * @param others returns the sender to the heartbeat actor of a node
      * @param timeout T
-     * @return the actor's behavior
      */
     static Behavior<Object> create(String node, Function<String, RemoteSender> others, Duration timeout) {
         return Behaviors.setup(

@@ -80,10 +80,8 @@ final class LinkActor {
      * Creates the node's only LinkActor. It stops at once if the node has no remote address.
      *
      * @param links receives the connections
-     * @param node this node's name
      * @param remoteActor resolves the LinkActor at an Artery {@code host:port}
      * @param onAddress receives a node's name and its Artery {@code host:port}
-     * @return the behavior
      */
     static Behavior<Object> create(
             Links links,

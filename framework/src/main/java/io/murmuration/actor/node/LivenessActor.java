@@ -36,19 +36,12 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
     /**
      * Subscribes a group to the termination of these nodes' processes, replacing its previous subscription.
      *
-     * @param group the group's name
      * @param who the group's Election actor, or its Gateway on a node without a replica
      * @param nodes the nodes to watch; empty for none
      */
     record Near(String group, ActorRef<? super ElectionMessage.Gone> who, List<String> nodes) implements Message {}
 
-    /**
-     * An event on a connection.
-     *
-     * @param node the other node's name
-     * @param attempt the id of the connection attempt
-     * @param news the event
-     */
+    /** An event on a connection. */
     record ConnectionEvent(String node, long attempt, LivenessConnection.News news) implements Message {}
 
     private record Wake() implements Message {}
@@ -79,7 +72,6 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
      *
      * @param whereIs the {@code host:port} of a node, if it is known
      * @param timeout T
-     * @return the behavior
      */
     static Behavior<Message> create(Function<String, Optional<String>> whereIs, Duration timeout) {
         return Behaviors.setup(

@@ -75,7 +75,6 @@ final class LivenessConnection extends AbstractActor {
     /**
      * Starts a connection attempt.
      *
-     * @param parent the parent actor's context
      * @param address {@code host:port}
      * @param connectTimeout how long the attempt may take
      * @param listener receives the events, on another thread

@@ -60,8 +60,6 @@ final class NodeActor {
     /**
      * Starts a group.
      *
-     * @param group the group's name
-     * @param dispatcher the dispatcher of its actors
      * @param behavior creates its GroupActor, or its ClientActor on a node without a replica, from the outbound and
      *     inbound routes
      * @param gateway completed by the GroupActor with the Gateway's handle; failed here if the group cannot be started
@@ -84,7 +82,6 @@ final class NodeActor {
     /**
      * Stops one group gracefully, as {@link StopAll} does. The group may be started again afterwards.
      *
-     * @param group the group's name
      * @param stopped completed when it has stopped; failed if it is not running on this node
      */
     record StopGroup(String group, CompletableFuture<Void> stopped) implements Message {}
@@ -93,16 +90,11 @@ final class NodeActor {
      * Reports that a replica cannot stop because one of its parts is stuck. Its GroupActor ends only when that part
      * does.
      *
-     * @param group the group's name
      * @param why what is stuck and the remedy, as a sentence
      */
     record Stuck(String group, String why) implements Message {}
 
-    /**
-     * This node has replicas, and so a journal that may hold tombstones.
-     *
-     * @param settings name the node and its plugins
-     */
+    /** This node has replicas, and so a journal that may hold tombstones. */
     record ServeTombstones(GroupSettings settings) implements Message {}
 
     private record MemberChanged(MemberEvent event) implements Message {}
@@ -185,7 +177,6 @@ final class NodeActor {
      * Creates the node's only NodeActor.
      *
      * @param failed receives the name of a group that has ended permanently on this node without a stop request
-     * @return the behavior
      */
     static Behavior<Message> create(Consumer<String> failed) {
         return Behaviors.setup(context -> {

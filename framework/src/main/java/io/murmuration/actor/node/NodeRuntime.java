@@ -87,11 +87,7 @@ public final class NodeRuntime {
     /** Completed when the ActorSystem has terminated, after which no actor can reply. */
     private final CompletableFuture<?> terminated;
 
-    /**
-     * Starts {@code /system/murmuration}, and registers its graceful stop with the ActorSystem's shutdown.
-     *
-     * @param system the node's ActorSystem
-     */
+    /** Starts {@code /system/murmuration}, and registers its graceful stop with the ActorSystem's shutdown. */
     public NodeRuntime(ActorSystem<?> system) {
         PekkoVersion.requireSupported();
         PekkoInternals.requireEssentials();
@@ -112,13 +108,10 @@ public final class NodeRuntime {
     /**
      * Starts this node's replica of a group.
      *
-     * @param group the group
      * @param create whether to create the group if it does not exist, regardless of the settings and of an earlier
      *     deletion
      * @param contacts supplies the nodes that get the requests if the replica halts or stays down, or null
      * @param running the map to which the replica is added, and from which it is removed when its group is deleted
-     * @param <S> the type of the state
-     * @return the replica
      * @throws IllegalArgumentException if the settings are invalid or the state machine's types cannot be encoded
      * @throws IllegalStateException if the group was already started on this node, or the node is shutting down
      */
@@ -137,12 +130,8 @@ public final class NodeRuntime {
     /**
      * Starts a replica regardless of {@code murmuration.members} and {@code murmuration.bootstrap-mode}.
      *
-     * @param group the group
      * @param initialMembers the members to create the group with, or null to only join it
      * @param contacts supplies the nodes that are expected to be members
-     * @param running as for {@link #start}
-     * @param <S> the type of the state
-     * @return the replica
      */
     public <S> Replica<S> place(
             Group<S> group,
@@ -217,7 +206,6 @@ public final class NodeRuntime {
     /**
      * Finds out whether this node stores a replica.
      *
-     * @param group the group's name
      * @return completed on a thread that may block
      */
     public CompletionStage<Boolean> hasReplica(String group) {
@@ -262,7 +250,6 @@ public final class NodeRuntime {
     /**
      * Erases the replica of a group that is not running on this node.
      *
-     * @param group its name
      * @param force whether to erase it although its journal lists this node as a member
      * @return completed when its data is gone, on a thread that may block
      */
@@ -291,10 +278,8 @@ public final class NodeRuntime {
     /**
      * Creates a client of a group that runs on other nodes.
      *
-     * @param group the group's name
      * @param commands the sealed interface of all its commands
      * @param queries the sealed interface of all its queries, or null if the client sends none
-     * @return the client
      * @throws IllegalArgumentException if the settings are invalid or the types cannot be encoded
      * @throws IllegalStateException if the group has a replica on this node, or the node is shutting down
      */
@@ -316,9 +301,7 @@ public final class NodeRuntime {
     /**
      * Creates a client that has the codec of the group's machine, and is idle between requests.
      *
-     * @param group the group
      * @param contacts supplies the nodes to ask first
-     * @return the client
      */
     public RemoteClient client(Group<?> group, Supplier<Collection<String>> contacts) {
         GroupSettings settings = placedSettings(null);
@@ -357,7 +340,6 @@ public final class NodeRuntime {
         return metrics.removalOf(group);
     }
 
-    /** {@return the node's metrics} */
     public NodeMetrics metrics() {
         return metrics;
     }
@@ -387,7 +369,6 @@ public final class NodeRuntime {
     /**
      * Stops this node's replica of a group gracefully.
      *
-     * @param group its name
      * @return completed when it has stopped, on a thread that may block
      */
     public CompletionStage<Void> stop(String group) {
@@ -401,11 +382,7 @@ public final class NodeRuntime {
                 .thenAccept(done -> {});
     }
 
-    /**
-     * Returns the groups that have ended permanently on this node without a stop request.
-     *
-     * @return their names
-     */
+    /** Returns the groups that have ended permanently on this node without a stop request. */
     public Set<String> failed() {
         return Set.copyOf(failed);
     }

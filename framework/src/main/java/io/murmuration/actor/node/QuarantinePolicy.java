@@ -43,15 +43,12 @@ final class QuarantinePolicy {
      * The voters of a group on which this node depends.
      *
      * @param others their addresses, without this node's
-     * @param votes whether this node is a voter too
      */
     record Voters(Set<String> others, boolean votes) {}
 
     /**
      * The state that one end of a quarantine sends to the other.
      *
-     * @param from the sender
-     * @param to the other end
      * @param quarantined whether the sender has quarantined the other end
      * @param depends whether the other end is a voter of one of the sender's groups
      * @param isolated whether the sender restarts in any case

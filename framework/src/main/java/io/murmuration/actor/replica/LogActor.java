@@ -26,7 +26,6 @@ public final class LogActor {
      * Creates the log of a replica.
      *
      * @param codec knows the types of the group's commands
-     * @param options the options of the group's state machine
      * @param machineWithoutState whether the state machine waits for another node's snapshot
      */
     public static Behavior<LogMessage> create(

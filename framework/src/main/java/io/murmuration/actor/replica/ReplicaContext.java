@@ -12,14 +12,9 @@ import java.util.UUID;
 /**
  * What the actors of one replica are started with.
  *
- * @param group the group's name
- * @param id the group's id
- * @param self this node and its incarnation
- * @param settings the group's settings
  * @param recovered what the Store read from the journal
  * @param memory the budget that all groups of this node share
  * @param routes the routes to other nodes
- * @param recorder records the group's metrics
  */
 public record ReplicaContext(
         String group,

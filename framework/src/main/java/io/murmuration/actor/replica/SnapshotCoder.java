@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
  * Thread-safe if its functions are.
  *
  * @param encode converts an image to its stored form
- * @param decode the inverse of {@code encode}
  * @param bytesMax the maximum size of a snapshot
  * @param immutable whether an image can be encoded while folding continues
  * @param succeed derives the first image of a restored or recovered group from its predecessor's, which may be null

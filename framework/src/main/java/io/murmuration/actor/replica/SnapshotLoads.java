@@ -35,7 +35,6 @@ final class SnapshotLoads {
         next();
     }
 
-    /** Loads the snapshot at an index. */
     void exactly(long index, Consumer<@Nullable SelectedSnapshot> found, LongConsumer failed) {
         waiting.add(new Load(index, index, found, cause -> failed.accept(index)));
         next();

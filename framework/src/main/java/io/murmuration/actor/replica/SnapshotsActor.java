@@ -71,11 +71,7 @@ public final class SnapshotsActor {
      * {@link SnapshotsMessage.LoadNewest} or {@link SnapshotsMessage.Distrust} first, then {@link ReplicaRefs}. Until
      * then it answers status requests and drops all other messages.
      *
-     * @param parent the group actor's context
-     * @param name the child's name
-     * @param replica the replica's context
      * @param coder encodes and decodes the Machine's image
-     * @return the new actor
      */
     public static ActorRef<SnapshotsMessage> spawn(
             ActorContext<GroupMessage> parent, String name, ReplicaContext replica, SnapshotCoder coder) {

@@ -62,11 +62,7 @@ public final class StoreActor {
      * Starts the Store as the child {@code store} of the group actor, which receives {@link StoreMessage.Loaded} or
      * {@link StoreMessage.Failed}, and may watch it.
      *
-     * @param parent the group actor's context
-     * @param group the group's name
-     * @param settings the group's settings
      * @param recorder receives the duration of each write
-     * @return the new actor
      */
     public static ActorRef<StoreMessage> spawn(
             ActorContext<GroupMessage> parent, String group, GroupSettings settings, GroupRecorder recorder) {

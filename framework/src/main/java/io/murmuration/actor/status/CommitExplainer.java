@@ -16,11 +16,8 @@ import java.util.stream.Stream;
  * Explains why a leader's entry is not committed: which voters have it, why the others do not, and how many are needed
  * (§5.3, §5.4.2, §6).
  *
- * @param self this node's name
  * @param entry the first uncommitted entry of the leader's own term
  * @param health how long the commit index and this node's disk have made no progress
- * @param log the leader's log
- * @param followers the other members
  */
 record CommitExplainer(String self, EntryId entry, Health health, LogView log, List<FollowerExplainer> followers) {
     String sentence() {

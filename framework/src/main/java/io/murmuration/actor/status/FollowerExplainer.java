@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param follower the member's replication progress
  * @param heard the member's heartbeat status, or null if Election does not know the member yet
- * @param log the leader's own log
  * @param served the progress of its snapshot download from this node, or null if there is none
  * @param timeout T in nanoseconds
  */

@@ -18,10 +18,6 @@ import java.util.concurrent.TimeUnit;
  * Explains why timers do not fire or effects are not delivered, in a group that has a leader. None of these findings
  * {@linkplain Kind#affectsReplication affects replication}.
  *
- * @param view this node's Machine
- * @param log this node's log
- * @param leader the leader's name
- * @param term the leader's term
  * @param timeoutNanos the election timeout T
  */
 record ManagedExplainer(ManagedView view, LogView log, String leader, long term, long timeoutNanos) {

@@ -15,10 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one replica knows about its group, in the detail that the console shows. A pure function of the status replies.
  *
- * @param status the status
  * @param explanation the explanation of the same moment
  * @param quiescent whether the group is quiescent on this node
- * @param electionTimeout T
  * @param terms the retained log in runs of one term, oldest first
  * @param hears the contact with each other member, sorted by name
  */
@@ -33,19 +31,12 @@ public record ReplicaView(
     /** Without a leader, a voter asks the others for their votes at least this often, in election timeouts. */
     private static final int CAMPAIGN_TIMEOUTS = 2;
 
-    /**
-     * Consecutive entries of one term.
-     *
-     * @param term their term
-     * @param first the index of the first
-     * @param last the index of the last
-     */
+    /** Consecutive entries of one term. */
     public record TermRun(long term, long first, long last) {}
 
     /**
      * The contact with another member.
      *
-     * @param node its name
      * @param ago the time since its last heartbeat, vote or reply; null if the replica has received none
      * @param heard whether it was heard recently; null if its silence is normal
      */

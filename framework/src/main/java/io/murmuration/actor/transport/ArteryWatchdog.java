@@ -62,7 +62,6 @@ public final class ArteryWatchdog extends AbstractActorWithTimers {
      * Returns the props of a node's only watchdog.
      *
      * @param links knows the nodes to which messages are sent through Artery
-     * @return the props
      */
     public static Props props(Links links) {
         return Props.create(ArteryWatchdog.class, () -> new ArteryWatchdog(links))

@@ -58,8 +58,6 @@ public final class Bundler {
     /**
      * Creates a bundler that sends each message alone until the peer has {@linkplain #announced announced} itself.
      *
-     * @param self this process
-     * @param bundles sends to the peer's {@link #PATH}
      * @param clock returns the time in nanoseconds
      */
     public Bundler(Peer self, RemoteSender bundles, LongSupplier clock) {
@@ -78,8 +76,6 @@ public final class Bundler {
      * Sends a message. While only one group sends, its messages travel alone.
      *
      * @param path the receiver's path relative to {@code /system/murmuration}, in ASCII
-     * @param wire the message
-     * @param alone sends to that path directly
      */
     public synchronized void send(String path, Wire wire, RemoteSender alone) {
         boolean shared = !parts.isEmpty() || !Objects.equals(lastGroup, wire.group());

@@ -21,8 +21,6 @@ public final class ChunkSize {
      * without notifying the sender.
      *
      * @param config the ActorSystem's root configuration
-     * @param group the group's name
-     * @return the size in bytes
      */
     public static int of(Config config, String group) {
         String path = "/system/murmuration/" + group + "/snapshots";
@@ -35,7 +33,6 @@ public final class ChunkSize {
      * The largest value that fits into one message on the ordinary stream.
      *
      * @param config the ActorSystem's root configuration
-     * @return the size in bytes
      */
     public static int ordinary(Config config) {
         return within(config, FRAME, ORDINARY);

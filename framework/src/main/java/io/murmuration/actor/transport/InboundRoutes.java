@@ -10,9 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Routes incoming messages, from both Artery and the links, to a group's actors on this node.
  *
- * @param group the group's name
  * @param endpoints the paths that Artery delivers to
- * @param links the node's TCP links
  */
 public record InboundRoutes(String group, GroupEndpoints endpoints, Links links) {
     /** Adds the routes to the GroupActor and the Gateway when the group starts, with or without a replica. */

@@ -97,7 +97,6 @@ public final class Link {
      * Sends a message.
      *
      * @param path the receiving actor's path
-     * @param wire the message
      * @return false if the link is closed; true does not guarantee delivery
      */
     synchronized boolean send(byte[] path, Wire wire) {
@@ -355,7 +354,6 @@ public final class Link {
         /**
          * Handles one frame.
          *
-         * @param frame its payload
          * @throws IOException to close the connection
          */
         void read(ByteBuffer frame) throws IOException;

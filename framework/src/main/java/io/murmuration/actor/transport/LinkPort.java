@@ -51,9 +51,7 @@ public final class LinkPort {
     /**
      * Starts listening. Call on the loop's thread.
      *
-     * @param links the registry of this node's links
      * @param self this node's Artery {@code host:port}
-     * @param bind the address to listen on
      * @param loop the loop that serves the connections
      * @throws IOException if the address cannot be bound
      */
@@ -89,7 +87,6 @@ public final class LinkPort {
      *
      * @param address the peer's Artery {@code host:port}
      * @param at the address at which the peer accepts links
-     * @param token the token of the peer's process
      */
     public void dial(String address, InetSocketAddress at, UUID token) {
         loop.execute(() -> dial(address, new Endpoint(at, token)));

@@ -96,11 +96,7 @@ public final class Links {
                 .collect(Collectors.toSet());
     }
 
-    /**
-     * Sends a message if a link is open, and otherwise requests a link.
-     *
-     * @return whether a link was open
-     */
+    /** Sends a message if a link is open, and otherwise requests a link. */
     public boolean send(Other other, byte[] path, Wire wire) {
         Link link = other.link;
         if (link != null && link.send(path, wire)) {

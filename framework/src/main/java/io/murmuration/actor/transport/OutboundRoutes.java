@@ -29,21 +29,12 @@ public interface OutboundRoutes {
         sender.tell(wire);
     }
 
-    /**
-     * Sends a heartbeat or a heartbeat reply, which may be batched with those of other groups.
-     *
-     * @param node the node's name
-     * @param wire the message
-     */
+    /** Sends a heartbeat or a heartbeat reply, which may be batched with those of other groups. */
     default void beat(String node, Wire wire) {
         election(node).tell(wire);
     }
 
-    /**
-     * Registers the local receiver of this group's batched heartbeats.
-     *
-     * @param election the replica's election actor
-     */
+    /** Registers the local receiver of this group's batched heartbeats. */
     default void runs(ActorRef<ElectionMessage> election) {}
 
     /**
@@ -77,79 +68,39 @@ public interface OutboundRoutes {
      */
     default void stuck(String why) {}
 
-    /**
-     * The nodes whose addresses are known.
-     *
-     * @return their names
-     */
+    /** The nodes whose addresses are known. */
     default Collection<String> nodes() {
         return List.of();
     }
 
-    /**
-     * Addresses a node's election actor.
-     *
-     * @param node the node's name
-     * @return a sender to that actor
-     */
+    /** Addresses a node's election actor. */
     RemoteSender election(String node);
 
-    /**
-     * Addresses a node's log actor.
-     *
-     * @param node the node's name
-     * @return a sender to that actor
-     */
+    /** Addresses a node's log actor. */
     RemoteSender log(String node);
 
-    /**
-     * Addresses a node's state machine actor.
-     *
-     * @param node the node's name
-     * @return a sender to that actor
-     */
+    /** Addresses a node's state machine actor. */
     RemoteSender machine(String node);
 
-    /**
-     * Addresses a node's Gateway.
-     *
-     * @param node the node's name
-     * @return a sender to that actor
-     */
+    /** Addresses a node's Gateway. */
     RemoteSender gateway(String node);
 
-    /**
-     * Addresses a node's snapshot actor.
-     *
-     * @param node the node's name
-     * @return a sender to that actor
-     */
+    /** Addresses a node's snapshot actor. */
     RemoteSender snapshots(String node);
 
     /**
      * Sends a message that reaches a node's Gateway even if that node has restarted and not contacted this one since.
      * Artery drops ordinary messages to a node that left the cluster until the new process has sent one.
-     *
-     * @param node the node's name
-     * @param wire the message
      */
     default void introduce(String node, Wire wire) {
         gateway(node).tell(wire);
     }
 
-    /**
-     * Addresses a node's GroupActor.
-     *
-     * @param node the node's name
-     * @return a sender to that actor
-     */
+    /** Addresses a node's GroupActor. */
     RemoteSender group(String node);
 
     /**
      * Sends the known addresses of the group's members to a node's Gateway, since a client may be in another cluster.
-     *
-     * @param node the node's name
-     * @param members the members
      */
     default void guide(String node, Members members) {
         // Fixed routes have no addresses to send.
@@ -158,19 +109,13 @@ public interface OutboundRoutes {
     /**
      * Records the address that a node without a replica reports for itself. Other sources take precedence.
      *
-     * @param node the node's name
      * @param address its {@code host:port}
      */
     default void learnAddress(String node, String address) {
         // Fixed routes do not change.
     }
 
-    /**
-     * Addresses a node's {@code TombstoneActor}.
-     *
-     * @param node the node's name
-     * @return a sender to that actor
-     */
+    /** Addresses a node's {@code TombstoneActor}. */
     default RemoteSender tombstones(String node) {
         return wire -> {};
     }

@@ -5,10 +5,6 @@ import io.murmuration.actor.Wire;
 /** Sends messages to a group's actor on another node. They may be lost, duplicated or delayed. Thread-safe. */
 @FunctionalInterface
 public interface RemoteSender {
-    /**
-     * Sends a message without blocking.
-     *
-     * @param wire the message
-     */
+    /** Sends a message without blocking. */
     void tell(Wire wire);
 }

@@ -10,11 +10,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Fetches the latest state whenever it differs from the last one delivered.
- *
- * @param <S> the type of the state
- */
+/** Fetches the latest state whenever it differs from the last one delivered. */
 final class StatesCursor<S> implements WatchStage.Cursor, Watcher {
     private static final long NONE = -1;
 

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stream source that requests more elements only on demand, which provides back-pressure. It buffers at most one
  * response.
- *
- * @param <T> the element type
  */
 final class WatchStage<T> extends GraphStage<SourceShape<T>> {
     /**
@@ -32,11 +30,7 @@ final class WatchStage<T> extends GraphStage<SourceShape<T>> {
         boolean asksAtOnce();
     }
 
-    /**
-     * Receives what a {@link Cursor} fetches.
-     *
-     * @param <T> the element type
-     */
+    /** Receives what a {@link Cursor} fetches. */
     interface Receiver<T> {
         /** Runs an action on the stream's thread, unless the stream has ended. Callable from any thread. */
         void run(Runnable callback);

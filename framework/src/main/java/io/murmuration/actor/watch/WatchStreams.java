@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates a {@code Gateway}'s streams. It tracks all running streams, so that each is closed even if the Gateway stops
  * with unprocessed messages in its mailbox. Thread-safe.
- *
- * @param <S> the type of the state
  */
 public final class WatchStreams<S> {
     private final String group;

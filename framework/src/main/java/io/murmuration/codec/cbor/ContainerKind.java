@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * A class of collection or map that the tagged encoding preserves.
  *
  * @param id its number in a tag; stored, so it never changes
- * @param type the class that is decoded
  * @param empty creates the collection or map that decoded elements are added to
  * @param finish converts the filled container into the result
  */

@@ -10,7 +10,6 @@ import java.util.TreeMap;
  * may contain, as in {@code a.Order#2+a.Item#3}. Version 1 is not written, so that builds without the migration can
  * read it.
  *
- * @param type the stored name of the type
  * @param versions by stored class name; may include the type itself
  */
 public record Manifest(String type, SortedMap<String, Integer> versions) {
@@ -36,7 +35,6 @@ public record Manifest(String type, SortedMap<String, Integer> versions) {
         return new Manifest(items[0], Collections.unmodifiableSortedMap(versions));
     }
 
-    /** The version of a class. */
     public int versionOf(String className) {
         return versions.getOrDefault(className, 1);
     }

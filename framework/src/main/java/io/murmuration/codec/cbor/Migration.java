@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * One of the application's migrations, with its versions read once and its failures explained.
  *
  * @param type the name of the class that it is configured for
- * @param code the application's code
- * @param current the version that is written
- * @param supported the highest version that is read
  */
 public record Migration(String type, JacksonMigration code, int current, int supported) {
     /** Members announce each version that they can read. */

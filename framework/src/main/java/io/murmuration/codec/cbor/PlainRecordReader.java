@@ -64,7 +64,6 @@ public final class PlainRecordReader {
      * Creates the reader of a type.
      *
      * @param mapper the mapper whose behavior it must match
-     * @param type any type
      * @return the reader, or null if Jackson would do more than read the components and call the constructor
      */
     public static @Nullable PlainRecordReader of(ObjectMapper mapper, JavaType type) {

@@ -86,7 +86,6 @@ public final class PlainRecordWriter {
      * Creates the writer of a type.
      *
      * @param mapper the mapper whose output it must match
-     * @param type any type
      * @return the writer, or null if Jackson would do more than write the components
      */
     public static @Nullable PlainRecordWriter of(ObjectMapper mapper, JavaType type) {
@@ -157,7 +156,6 @@ public final class PlainRecordWriter {
     /**
      * Writes a value.
      *
-     * @param value a record of this writer's type
      * @return its bytes, or null if Jackson must write it or report an error
      */
     public byte @Nullable [] write(Object value) {

@@ -20,7 +20,6 @@ public final class SealedTypes {
      * Whether the encoding of this type must name each value's class. An enum whose constants have bodies is also
      * sealed, but counts as one type.
      *
-     * @param type any class
      * @return true for a sealed interface or class outside the JDK
      */
     public static boolean isFamily(Class<?> type) {
@@ -30,7 +29,6 @@ public final class SealedTypes {
     /**
      * Lists all classes that a value of a family can have.
      *
-     * @param family a sealed type
      * @return the permitted classes in declaration order, with nested families expanded in place
      * @throws IllegalArgumentException if two have the same simple name
      */
@@ -49,24 +47,14 @@ public final class SealedTypes {
         return List.copyOf(members);
     }
 
-    /**
-     * Lists the families that a class belongs to, directly or indirectly.
-     *
-     * @param type any class
-     * @return its sealed supertypes
-     */
+    /** Lists the families that a class belongs to, directly or indirectly. */
     public static List<Class<?>> familiesOf(Class<?> type) {
         List<Class<?>> families = new ArrayList<>();
         climb(type, families);
         return families;
     }
 
-    /**
-     * The class that a value is encoded as. An enum constant with a body has an anonymous class, which is not used.
-     *
-     * @param value any value
-     * @return its class, or its enum
-     */
+    /** The class that a value is encoded as. An enum constant with a body has an anonymous class, which is not used. */
     public static Class<?> classOf(Object value) {
         return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
     }
@@ -74,7 +62,6 @@ public final class SealedTypes {
     /**
      * The name of a member in encoded bytes.
      *
-     * @param member a class of a family
      * @return its simple name, or that of the enum for the anonymous class of an enum constant
      */
     public static String name(Class<?> member) {

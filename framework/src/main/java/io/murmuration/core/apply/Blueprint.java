@@ -8,15 +8,11 @@ import java.util.UUID;
 /**
  * The parts from which a {@link Machine} is built, apart from its starting state.
  *
- * @param group the group's name, for errors
- * @param self the replica that owns the Machine
  * @param machine initial state and folds
  * @param codec decodes commands and encodes replies
- * @param settings the Machine's limits
  * @param shape the fingerprint of this node's reply encoding ({@link Codec#replyShape}); only Machines of the same
  *     shape are compared
  * @param id the group's id, from which {@link io.murmuration.machine.Meta#id()} is derived
- * @param <S> the type of the state
  */
 public record Blueprint<S>(
         String group, Peer self, StateMachine<S> machine, Codec codec, MachineSettings settings, long shape, UUID id) {
@@ -39,17 +35,13 @@ public record Blueprint<S>(
     /**
      * Uses the codec's reply shape.
      *
-     * @param group the group's name, for errors
-     * @param self the replica that owns the Machine
      * @param machine initial state and folds
      * @param codec decodes commands and encodes replies
-     * @param settings the Machine's limits
      */
     public Blueprint(String group, Peer self, StateMachine<S> machine, Codec codec, MachineSettings settings) {
         this(group, self, machine, codec, settings, codec.replyShape());
     }
 
-    /** {@return a copy for the group with this id} */
     public Blueprint<S> withId(UUID other) {
         return new Blueprint<>(group, self, machine, codec, settings, shape, other);
     }

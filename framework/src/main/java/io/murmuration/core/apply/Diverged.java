@@ -14,7 +14,6 @@ public final class Diverged extends RuntimeException {
     /**
      * Creates the exception.
      *
-     * @param group the group's name
      * @param index the index at which the divergence was detected
      * @param message the evidence and the remedy, in full sentences
      */
@@ -24,20 +23,12 @@ public final class Diverged extends RuntimeException {
         this.index = index;
     }
 
-    /**
-     * The affected group.
-     *
-     * @return the group's name
-     */
+    /** The affected group. */
     public String group() {
         return group;
     }
 
-    /**
-     * The index at which the divergence was detected. It began at or before this index.
-     *
-     * @return an index
-     */
+    /** The index at which the divergence was detected. It began at or before this index. */
     public long index() {
         return index;
     }

@@ -22,11 +22,8 @@ public final class FoldFailed extends RuntimeException {
     /**
      * Creates the exception.
      *
-     * @param group the group's name
-     * @param index the entry's index
      * @param command the class of the command, or the manifest under which it was encoded
      * @param what the failure, as a predicate such as "could not be decoded"
-     * @param cause the exception that was thrown
      */
     FoldFailed(String group, long index, String command, String what, Throwable cause) {
         this(
@@ -77,9 +74,7 @@ public final class FoldFailed extends RuntimeException {
      * Decides whether the replica continues without a state until another member's snapshot includes the entry. Under
      * the rejection policy, the fold did not throw in the leader's dry run, so a member is likely to have applied it.
      *
-     * @param options the options of this node's state machine
      * @param members the current configuration
-     * @param node this node's name
      * @return false if the replica must stop instead
      */
     public boolean needsSnapshot(MachineOptions options, Members members, String node) {
@@ -103,20 +98,12 @@ public final class FoldFailed extends RuntimeException {
         return text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
     }
 
-    /**
-     * The affected group.
-     *
-     * @return the group's name
-     */
+    /** The affected group. */
     public String group() {
         return group;
     }
 
-    /**
-     * The entry that failed.
-     *
-     * @return its index
-     */
+    /** The entry that failed. */
     public long index() {
         return index;
     }

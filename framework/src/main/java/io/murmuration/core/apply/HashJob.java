@@ -7,9 +7,7 @@ import java.util.function.BooleanSupplier;
 /**
  * The background work of hashing a captured state.
  *
- * @param image the state
  * @param paused whether folding is paused until the job ends or is cancelled
- * @param codec hashes the application's state
  */
 public record HashJob(Image<?> image, boolean paused, Codec codec) {
     private static final int REASON_CHARS_MAX = 1_000;
@@ -26,7 +24,6 @@ public record HashJob(Image<?> image, boolean paused, Codec codec) {
      * Does the work, on any thread. Whatever the application's serializers throw fails only this job.
      *
      * @param cancelled polled often; once it is true, the job ends early and its result is meaningless
-     * @return the result
      */
     public Result run(BooleanSupplier cancelled) {
         try {

@@ -21,13 +21,11 @@ import java.util.UUID;
  *
  * @param last the last entry that is included
  * @param members the configuration at that index
- * @param time the log time at that index
  * @param shape the reply shape under which {@code chain} was computed ({@link Codec#replyShape}); 0 if none or several
  * @param chain the chained hash of the outcomes from the start of the hash epoch up to that index
  * @param sessions the sessions and their cached replies
  * @param state the user's state; if it is mutable, valid only until the next entry is applied
  * @param managed the timers, effects, idempotency keys and machine version
- * @param <S> the type of the state
  */
 public record Image<S>(
         EntryId last,
@@ -58,10 +56,7 @@ public record Image<S>(
     /**
      * Encodes the image for storage and transfer. May be slow, and may run on any thread.
      *
-     * @param group the group's id
-     * @param codec encodes the state
      * @param bytesMax the maximum size of the encoded state
-     * @return the snapshot
      * @throws Codec.CodecException if no serializer accepts the state, or it exceeds {@code bytesMax}
      */
     public Snapshot encoded(UUID group, Codec codec, long bytesMax) {
@@ -72,8 +67,6 @@ public record Image<S>(
      * Encodes the image at the feature level of its configuration, and verifies the state. May be slow, and may run on
      * any thread.
      *
-     * @param group the group's id
-     * @param codec encodes and verifies the state
      * @param bytesMax the maximum size of the encoded state
      * @return the snapshot and the result of the verification
      * @throws Codec.CodecException if the state cannot be encoded or decoded, or exceeds {@code bytesMax}
@@ -129,7 +122,6 @@ public record Image<S>(
      * the group.
      *
      * @param snapshot a stored or received snapshot
-     * @param codec decodes the state
      * @return an image equal to the one that was encoded
      * @throws Codec.CodecException if the class of the state is unknown on this node, or the bytes do not match it
      */

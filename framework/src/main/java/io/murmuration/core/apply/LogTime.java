@@ -30,7 +30,6 @@ public record LogTime(long millis, long elapsedMillis, long clockMillis) {
      * A time at which the leader's clock equals the highest timestamp.
      *
      * @param millis the highest timestamp so far, in milliseconds since 1970
-     * @param elapsedMillis the elapsed time
      */
     public LogTime(long millis, long elapsedMillis) {
         this(millis, elapsedMillis, millis);
@@ -63,13 +62,7 @@ public record LogTime(long millis, long elapsedMillis, long clockMillis) {
                 index, term, Instant.ofEpochMilli(millis), Duration.ofMillis(elapsedMillis), group, version, stamp);
     }
 
-    /**
-     * Builds the metadata of an entry at this time, outside any group.
-     *
-     * @param index the entry's index
-     * @param term the entry's term
-     * @return the metadata
-     */
+    /** Builds the metadata of an entry at this time, outside any group. */
     public Meta meta(long index, long term) {
         return new Meta(index, term, Instant.ofEpochMilli(millis), Duration.ofMillis(elapsedMillis));
     }

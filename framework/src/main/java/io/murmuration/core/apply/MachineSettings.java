@@ -37,7 +37,6 @@ public record MachineSettings(long snapshotBytes, long hashEvery, Sessions.Bound
      * Sets the snapshot interval.
      *
      * @param bytes the bytes of entries between two snapshots
-     * @return the changed copy
      */
     public MachineSettings withSnapshotBytes(long bytes) {
         return new MachineSettings(bytes, hashEvery, sessions, watchBytes);
@@ -47,18 +46,12 @@ public record MachineSettings(long snapshotBytes, long hashEvery, Sessions.Bound
      * Sets the hash interval.
      *
      * @param entries the entries between two hashes
-     * @return the changed copy
      */
     public MachineSettings withHashEvery(long entries) {
         return new MachineSettings(snapshotBytes, entries, sessions, watchBytes);
     }
 
-    /**
-     * Sets the limits of the session table.
-     *
-     * @param bounds the limits
-     * @return the changed copy
-     */
+    /** Sets the limits of the session table. */
     public MachineSettings withSessions(Sessions.Bounds bounds) {
         return new MachineSettings(snapshotBytes, hashEvery, bounds, watchBytes);
     }
@@ -67,7 +60,6 @@ public record MachineSettings(long snapshotBytes, long hashEvery, Sessions.Bound
      * Sets the maximum size of the history for watchers.
      *
      * @param bytes the limit; 0 for no history
-     * @return the changed copy
      */
     public MachineSettings withWatchBytes(long bytes) {
         return new MachineSettings(snapshotBytes, hashEvery, sessions, bytes);

@@ -14,10 +14,6 @@ public final class MachineVersions {
     /**
      * Checks that this node can continue from an entry or a snapshot.
      *
-     * @param group the group's name
-     * @param index the index of the entry or snapshot
-     * @param options the options of this node's state machine
-     * @param active the machine version at that index
      * @throws FoldFailed if the state machine does not implement the version
      */
     public static void requireImplemented(String group, long index, MachineOptions options, int active) {

@@ -71,7 +71,6 @@ final class OutcomeChain {
     /**
      * A chain at index 0.
      *
-     * @param shape this node's reply shape
      * @param shapeWithActions the shape of a chain that includes an action in its epoch
      * @param epochEntries the length of an epoch, the same on all nodes
      */
@@ -100,9 +99,6 @@ final class OutcomeChain {
     /**
      * Adds an entry. The first entry of an epoch restarts the chain.
      *
-     * @param id its id
-     * @param time the log time at the entry
-     * @param kind the kind of its outcome
      * @param digest the digest of a reply; otherwise 0, so that rewording a rejection does not change the hash
      */
     void add(EntryId id, LogTime time, Kind kind, long digest) {

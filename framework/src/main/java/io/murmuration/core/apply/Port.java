@@ -25,7 +25,6 @@ public interface Port {
     /**
      * Sends a response to a Gateway.
      *
-     * @param node the Gateway's node
      * @param message the response, which identifies the Gateway instance
      */
     void answer(String node, ClientRpc message);
@@ -36,19 +35,11 @@ public interface Port {
     /**
      * Runs a read. A failure of the reader must not affect the Machine.
      *
-     * @param reader the reader
-     * @param state the state
      * @param applied the last index that the state includes
      */
     void serve(Reader reader, Object state, long applied);
 
-    /**
-     * Sends a response to a watcher.
-     *
-     * @param watcher the watcher
-     * @param number the request's number
-     * @param told the response
-     */
+    /** Sends a response to a watcher. */
     void watched(Watcher watcher, long number, Told told);
 
     /** Schedules {@link Machine#slice} after the messages that are already in the mailbox. */
@@ -65,23 +56,16 @@ public interface Port {
      * Logs that a reply could not be encoded.
      *
      * @param index the index of the command, which took effect
-     * @param command the class of the command
      * @param cause the codec's exception
      */
     void replyLost(long index, String command, Throwable cause);
 
-    /**
-     * Encodes and stores a snapshot, and then calls {@link Machine#snapshotEnded}.
-     *
-     * @param image the snapshot's contents
-     */
+    /** Encodes and stores a snapshot, and then calls {@link Machine#snapshotEnded}. */
     void take(Image<?> image);
 
     /**
      * Like {@link #take}, but while folding is paused. Call {@link Machine#snapshotEncoded} to resume before the
      * snapshot is stored.
-     *
-     * @param image the snapshot's contents
      */
     default void takePaused(Image<?> image) {
         take(image);
@@ -90,16 +74,11 @@ public interface Port {
     /**
      * Sends this replica's outcome hash to the Machines of all other members.
      *
-     * @param hash the hash and its index
      * @param members the configuration at that index
      */
     void report(OutcomeHash hash, Members members);
 
-    /**
-     * Runs a job in the background, and then calls {@link Machine#hashed}.
-     *
-     * @param job the job
-     */
+    /** Runs a job in the background, and then calls {@link Machine#hashed}. */
     default void hash(HashJob job) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot hash states.");
     }
@@ -107,12 +86,7 @@ public interface Port {
     /** Ends the running job early, if possible. */
     default void cancelHash() {}
 
-    /**
-     * Sends a report to the Gateway that compares states.
-     *
-     * @param node the Gateway's node
-     * @param report the report
-     */
+    /** Sends a report to the Gateway that compares states. */
     default void reportHash(String node, MachineRpc.HashReport report) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot hash states.");
     }

@@ -21,8 +21,6 @@ public final class Succession {
      * @param initial the state before the first command, not shared with another Machine
      * @param previous the predecessor's decoded snapshot, or null if its log begins at index 1
      * @param snapshot the entries, and where the new group begins
-     * @param founded the new group's initial members
-     * @param <S> the type of the state
      * @return the image at the restore point
      * @throws FoldFailed if an entry cannot be applied
      */

@@ -13,7 +13,6 @@ public sealed interface Told {
      * @param next the index from which the next request continues
      */
     record Changes(List<Changed> changes, long next) implements Told {
-        /** Copies the list. */
         public Changes {
             changes = List.copyOf(changes);
         }
@@ -22,7 +21,6 @@ public sealed interface Told {
     /**
      * The requested commands are no longer in the history.
      *
-     * @param from the requested index
      * @param oldest the index from which the history is complete
      * @param folded true if this node applied the entry at {@code from} and evicted it; false if it started from a
      *     snapshot that includes it
@@ -32,7 +30,6 @@ public sealed interface Told {
     /**
      * The latest state.
      *
-     * @param state the state
      * @param index the last index that it includes
      * @param source a token for the state that this replica received from another member, after it lost or discarded
      *     its own; null if the state derives from its own. Compared by identity

@@ -59,7 +59,6 @@ final class WatchHistory {
      * A history that begins with index 1.
      *
      * @param codec decodes commands and replies on demand
-     * @param group the group's id
      * @param bytesMax the size limit; 0 to keep nothing
      */
     WatchHistory(Codec codec, UUID group, long bytesMax) {
@@ -101,14 +100,7 @@ final class WatchHistory {
         newest = index;
     }
 
-    /**
-     * Adds an applied command.
-     *
-     * @param id its entry
-     * @param time the log time at the entry
-     * @param command the command as it was logged
-     * @param reply the reply to the client
-     */
+    /** Adds an applied command. */
     void add(EntryId id, LogTime time, Encoded command, Reply reply) {
         newest = id.index();
         if (bytesMax == 0) {
@@ -246,7 +238,6 @@ final class WatchHistory {
      * The commands from an index on, as many as fit into a batch.
      *
      * @param from at least {@link #oldest}
-     * @param countMax the maximum number of commands
      * @param bytesEnough the size at which the batch is complete
      * @return the next commands in order; empty if none has been applied yet
      */

@@ -10,7 +10,6 @@ public interface Watcher {
      * Delivers a response. The actor calls this on the Machine's thread, so it must only forward the response.
      *
      * @param number the request's number; a watcher that has since sent another request ignores this response
-     * @param told the response
      */
     void told(long number, Told told);
 }

@@ -36,11 +36,7 @@ public final class Watches {
         return appliedState.history().bytes();
     }
 
-    /**
-     * Limits the size of the history. The configured limit still applies.
-     *
-     * @param bytes the limit, as counted by {@link #bytes}
-     */
+    /** Limits the size of the history. The configured limit still applies. */
     public void keep(long bytes) {
         appliedState.history().keep(bytes);
     }
@@ -62,7 +58,6 @@ public final class Watches {
      * Answers a watcher's request, or holds it until there is a response.
      *
      * @param question the request, which replaces any earlier one of the same watcher
-     * @return the effects to perform
      */
     public List<Effect> ask(Question question) {
         waiting.remove(question.watcher());
@@ -74,11 +69,7 @@ public final class Watches {
         return List.of();
     }
 
-    /**
-     * Cancels a watcher's pending request.
-     *
-     * @param watcher the watcher
-     */
+    /** Cancels a watcher's pending request. */
     public void leave(Watcher watcher) {
         waiting.remove(watcher);
     }

@@ -35,46 +35,27 @@ import org.jspecify.annotations.Nullable;
 public final class Bootstrap {
     /** An action for the shell to perform, in the order given. */
     public sealed interface Effect {
-        /**
-         * Dispatches this effect to the matching method of the port.
-         *
-         * @param port performs the effect
-         */
+        /** Dispatches this effect to the matching method of the port. */
         void to(Port port);
     }
 
     /** Performs the effects. */
     public interface Port {
-        /**
-         * Makes a record durable, then calls {@link Bootstrap#written}.
-         *
-         * @param record the record
-         */
+        /** Makes a record durable, then calls {@link Bootstrap#written}. */
         void persist(StoreRecord record);
 
-        /**
-         * Sends a message to another node's {@link Bootstrap}.
-         *
-         * @param node the node
-         * @param rpc the message
-         */
+        /** Sends a message to another node's {@link Bootstrap}. */
         void send(String node, FoundingRpc rpc);
 
         /**
          * Starts the replica: the group exists, and this node is a member.
          *
-         * @param group the group's id
-         * @param self this node with its incarnation
          * @param members the members at the log's base
          */
         void join(UUID group, Peer self, Members members);
     }
 
-    /**
-     * Makes a record durable.
-     *
-     * @param record the record
-     */
+    /** Makes a record durable. */
     public record Persist(StoreRecord record) implements Effect {
         @Override
         public void to(Port port) {
@@ -82,12 +63,7 @@ public final class Bootstrap {
         }
     }
 
-    /**
-     * Sends a message.
-     *
-     * @param node the destination
-     * @param rpc the message
-     */
+    /** Sends a message. */
     public record Send(String node, FoundingRpc rpc) implements Effect {
         @Override
         public void to(Port port) {
@@ -98,8 +74,6 @@ public final class Bootstrap {
     /**
      * Starts the replica.
      *
-     * @param group the group's id
-     * @param self this node
      * @param members the members at the log's base
      */
     public record Join(UUID group, Peer self, Members members) implements Effect {
@@ -162,7 +136,6 @@ public final class Bootstrap {
     /**
      * Creates the bootstrap state of a node that has read its store.
      *
-     * @param node its name
      * @param initialMembers the names of the initial members; the first one chooses the group's id
      * @param mayBootstrap false if the group must exist already ({@code murmuration.bootstrap-mode = never})
      * @param incarnation the incarnation in the store, or null if the store is empty
@@ -201,7 +174,6 @@ public final class Bootstrap {
      * Joins the recovered group, or begins to look for one.
      *
      * @param recovered the group's state in the store
-     * @return the effects
      */
     public List<Effect> start(Recovered recovered) {
         UUID known = recovered.group();
@@ -215,11 +187,7 @@ public final class Bootstrap {
         return prepared ? ask() : persist(new StoreRecord.Prepared(self.incarnation()));
     }
 
-    /**
-     * The record that was persisted is durable.
-     *
-     * @return the effects
-     */
+    /** The record that was persisted is durable. */
     public List<Effect> written() {
         StoreRecord record = inFlight;
         inFlight = null;
@@ -261,13 +229,7 @@ public final class Bootstrap {
         return group != null || inFlight != null ? List.of() : ask();
     }
 
-    /**
-     * Handles a message from another node.
-     *
-     * @param from the sender's name
-     * @param rpc the message
-     * @return the effects
-     */
+    /** Handles a message from another node. */
     public List<Effect> on(String from, FoundingRpc rpc) {
         if (rpc instanceof BootstrapProbe) {
             return answer(from);
@@ -389,7 +351,6 @@ public final class Bootstrap {
      * Checks whether a sender's incarnation differs from the one that the group has under that name. Such a node is
      * still answered, but its vote never counts.
      *
-     * @param from the sender
      * @return a warning for the operator, or empty if there is no mismatch
      */
     public Optional<String> stranger(Peer from) {
@@ -398,11 +359,7 @@ public final class Bootstrap {
                 .map(known -> BootstrapMessages.stranger(known, from));
     }
 
-    /**
-     * The configuration in this node's Log has changed.
-     *
-     * @param inForce the current configuration
-     */
+    /** The configuration in this node's Log has changed. */
     public void membersAre(Members inForce) {
         members = inForce;
     }
@@ -410,19 +367,13 @@ public final class Bootstrap {
     /**
      * Asks a node for its incarnation, on behalf of this node's Log while it leads.
      *
-     * @param other the node
      * @return the effects; {@link #met} interprets the answer
      */
     public List<Effect> identify(String other) {
         return List.of(new Send(other, new BootstrapProbe()));
     }
 
-    /**
-     * Invites a node that this node's Log, as leader, has added.
-     *
-     * @param peer the node and its incarnation
-     * @return the effects
-     */
+    /** Invites a node that this node's Log, as leader, has added. */
     public List<Effect> invite(Peer peer) {
         return group == null ? List.of() : List.of(new Send(peer.node(), new Invited(group, founded, peer)));
     }

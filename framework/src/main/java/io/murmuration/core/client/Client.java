@@ -43,7 +43,6 @@ public final class Client {
     /**
      * Creates a client that does not know the leader yet.
      *
-     * @param settings names and limits
      * @param random generates the instance ids; must be strong, because two Gateways must never share an id
      */
     public Client(ClientSettings settings, RandomGenerator random) {
@@ -58,14 +57,7 @@ public final class Client {
         adminRequests = new AdminRequestTracker(settings, search, gatewayId);
     }
 
-    /**
-     * Submits a command.
-     *
-     * @param request the request's number and deadline
-     * @param command the command
-     * @param now the monotonic clock
-     * @return the effects to perform
-     */
+    /** Submits a command. */
     public List<Effect> ask(Request request, Encoded command, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
@@ -75,13 +67,7 @@ public final class Client {
         return out;
     }
 
-    /**
-     * Starts a linearizable read.
-     *
-     * @param request the request's number and deadline
-     * @param now the monotonic clock
-     * @return the effects to perform
-     */
+    /** Starts a linearizable read. */
     public List<Effect> read(Request request, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
@@ -91,13 +77,7 @@ public final class Client {
         return out;
     }
 
-    /**
-     * Starts a read of this node's state, which may be stale.
-     *
-     * @param request the request's number and deadline
-     * @param now the monotonic clock
-     * @return the effects to perform
-     */
+    /** Starts a read of this node's state, which may be stale. */
     public List<Effect> readLocal(Request request, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
@@ -106,14 +86,7 @@ public final class Client {
         return out;
     }
 
-    /**
-     * Submits a typed query for another node to answer.
-     *
-     * @param request the request's number and deadline
-     * @param query the query
-     * @param now the monotonic clock
-     * @return the effects to perform
-     */
+    /** Submits a typed query for another node to answer. */
     public List<Effect> query(Request request, Encoded query, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
@@ -122,14 +95,7 @@ public final class Client {
         return proceed(now, out);
     }
 
-    /**
-     * Submits an admin request.
-     *
-     * @param request the request's number and deadline
-     * @param adminRequest the requested operation
-     * @param now the monotonic clock
-     * @return the effects to perform
-     */
+    /** Submits an admin request. */
     public List<Effect> order(Request request, AdminRequest adminRequest, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
@@ -179,13 +145,7 @@ public final class Client {
         return search.turns() + (queries == null ? 0 : queries.retries());
     }
 
-    /**
-     * Updates the nodes to contact. An empty list is ignored.
-     *
-     * @param members the names of the known members
-     * @param now the monotonic clock
-     * @return the effects to perform
-     */
+    /** Updates the nodes to contact. An empty list is ignored. */
     public List<Effect> members(List<String> members, long now) {
         if (members.isEmpty()) {
             return List.of();
@@ -201,8 +161,6 @@ public final class Client {
      * even refuse a request.
      *
      * @param members the names of the members, as one of them has reported
-     * @param now the monotonic clock
-     * @return the effects to perform
      */
     public List<Effect> onlyMembers(List<String> members, long now) {
         List<String> former = nodes;
@@ -218,10 +176,6 @@ public final class Client {
     /**
      * Handles a hint that a node's process has ended: requests that wait for it go to other nodes immediately. A false
      * hint costs one message.
-     *
-     * @param node the node's name
-     * @param now the monotonic clock
-     * @return the effects to perform
      */
     public List<Effect> gone(String node, long now) {
         if (node.equals(search.node())) {
@@ -233,23 +187,13 @@ public final class Client {
         return proceed(now, new ArrayList<>());
     }
 
-    /**
-     * Sends waiting requests. Called when the mailbox has been drained after {@link Effect.FlushSoon}.
-     *
-     * @param now the monotonic clock
-     * @return the effects to perform
-     */
+    /** Sends waiting requests. Called when the mailbox has been drained after {@link Effect.FlushSoon}. */
     public List<Effect> flush(long now) {
         flushing = false;
         return wake(now);
     }
 
-    /**
-     * Expires and retries requests at {@link #wakeAt}. Additional calls are harmless.
-     *
-     * @param now the monotonic clock
-     * @return the effects to perform
-     */
+    /** Expires and retries requests at {@link #wakeAt}. Additional calls are harmless. */
     public List<Effect> wake(long now) {
         List<Effect> out = new ArrayList<>();
         String notJoined = joined ? "" : whyDown;
@@ -279,10 +223,7 @@ public final class Client {
     /**
      * Records the leader that this node's Election reports.
      *
-     * @param term the term
      * @param leader the leader of that term, or null if none is known
-     * @param now the monotonic clock
-     * @return the effects to perform
      */
     public List<Effect> leaderIs(long term, @Nullable String leader, long now) {
         search.heard(term, leader);
@@ -294,8 +235,6 @@ public final class Client {
      * Records that this node's replica is running, so the group id is known and a Machine exists.
      *
      * @param another whether the group id has changed, which invalidates the session
-     * @param now the monotonic clock
-     * @return the effects to perform
      */
     public List<Effect> up(boolean another, long now) {
         List<Effect> out = new ArrayList<>();
@@ -313,8 +252,6 @@ public final class Client {
      * keep waiting.
      *
      * @param another whether the group id has changed, which invalidates the session
-     * @param now the monotonic clock
-     * @return the effects to perform
      */
     public List<Effect> known(boolean another, long now) {
         List<Effect> out = new ArrayList<>();
@@ -328,8 +265,6 @@ public final class Client {
      * Updates the configuration. The leader search uses its voters from now on, instead of the initial members.
      *
      * @param members the current configuration as this node knows it
-     * @param now the monotonic clock
-     * @return the effects to perform
      */
     public List<Effect> membersAre(Members members, long now) {
         return membersAre(members, true, now);
@@ -340,8 +275,6 @@ public final class Client {
      *
      * @param members the current configuration as this node knows it
      * @param votes false if this replica is joining, leaving or removed
-     * @param now the monotonic clock
-     * @return the effects to perform
      */
     public List<Effect> membersAre(Members members, boolean votes, long now) {
         voter = votes;
@@ -370,8 +303,6 @@ public final class Client {
      * Records that this node's replica is not running. Commands continue if the group id is known.
      *
      * @param why the reason, as a sentence
-     * @param now the monotonic clock
-     * @return the effects to perform
      */
     public List<Effect> down(String why, long now) {
         List<Effect> out = new ArrayList<>();
@@ -384,10 +315,7 @@ public final class Client {
     /**
      * Handles a reply from a node.
      *
-     * @param from the sender
      * @param answer the reply; messages that are not replies to a client are ignored
-     * @param now the monotonic clock
-     * @return the effects to perform
      */
     public List<Effect> received(String from, ClientRpc answer, long now) {
         List<Effect> out = new ArrayList<>();
@@ -415,7 +343,6 @@ public final class Client {
      * Releases reads that the Machine has executed and answered.
      *
      * @param handedOver the number of the {@link Effect.Query} that listed them
-     * @return the effects to perform
      */
     public List<Effect> readsDone(long handedOver) {
         reads.done(handedOver);
@@ -427,8 +354,6 @@ public final class Client {
      * fail immediately.
      *
      * @param why the reason, as a sentence
-     * @param now the monotonic clock
-     * @return the effects to perform
      */
     public List<Effect> close(String why, long now) {
         List<Effect> out = new ArrayList<>();

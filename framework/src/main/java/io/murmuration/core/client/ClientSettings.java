@@ -7,10 +7,8 @@ import java.util.List;
 /**
  * The settings of one group's client.
  *
- * @param group the group's name, for messages
  * @param node this node's name; the leader search starts here if it is a member
  * @param members the names of the members, which are tried in turn while the leader is unknown
- * @param electionTimeout T
  * @param bytesMax the maximum total size of pending commands
  * @param sessionIdle how long a session may be idle before it expires
  * @param crowd the busy groups of this node
@@ -29,10 +27,6 @@ public record ClientSettings(
     /**
      * Creates settings with the default session expiry and without a {@link Crowd}.
      *
-     * @param group the group's name, for messages
-     * @param node this node's name
-     * @param members the names of the members
-     * @param electionTimeout T
      * @param bytesMax the maximum total size of pending commands
      */
     public ClientSettings(String group, String node, List<String> members, Duration electionTimeout, long bytesMax) {

@@ -31,13 +31,7 @@ public final class ContactLookup {
 
     private boolean alone;
 
-    /**
-     * Creates a lookup that does not know the group yet.
-     *
-     * @param group the group's name
-     * @param node this node's name
-     * @param electionTimeout T
-     */
+    /** Creates a lookup that does not know the group yet. */
     public ContactLookup(String group, String node, Duration electionTimeout) {
         this.lookup = new Lookup(group, node, electionTimeout);
         this.node = node;
@@ -62,11 +56,7 @@ public final class ContactLookup {
         searching = true;
     }
 
-    /**
-     * Ticks begin again after a pause, in which all members may have changed.
-     *
-     * @param now the monotonic clock
-     */
+    /** Ticks begin again after a pause, in which all members may have changed. */
     public void resume(long now) {
         searching = true;
         askedContacts = false;
@@ -78,7 +68,6 @@ public final class ContactLookup {
      *
      * @param suggested the nodes that the application expects to be members
      * @param all supplies the nodes whose address is known
-     * @param now the monotonic clock
      * @return the nodes to send {@link FoundingRpc.BootstrapProbe} to
      */
     public List<String> tick(Collection<String> suggested, Supplier<Collection<String>> all, long now) {
@@ -107,9 +96,6 @@ public final class ContactLookup {
     /**
      * Handles a node's reply to a probe.
      *
-     * @param from the sender
-     * @param rpc the reply
-     * @param now the monotonic clock
      * @return the updated result, or null if nothing has changed
      */
     public Lookup.@Nullable Known heard(Peer from, FoundingRpc rpc, long now) {

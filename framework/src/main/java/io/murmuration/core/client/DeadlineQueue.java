@@ -8,15 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Orders items by deadline, and items with equal deadlines by number. Most callers use the same timeout, so most new
  * deadlines are the latest and are appended to a linked list. The others go into a tree. Not thread-safe.
- *
- * @param <T> the item type
  */
 final class DeadlineQueue<T> {
-    /**
-     * An item with its deadline.
-     *
-     * @param <T> the item type
-     */
+    /** An item with its deadline. */
     static final class Alarm<T> {
         private final long at;
         private final long number;

@@ -37,7 +37,6 @@ public final class HashCollector {
      * The result.
      *
      * @param index the index of the hashes; 0 if no member reported one
-     * @param hashes the hashes, by node
      * @param unanswered why each other member has none, by node
      */
     public record Result(long index, Map<String, String> hashes, Map<String, String> unanswered) {}
@@ -90,9 +89,7 @@ public final class HashCollector {
     /**
      * Creates a comparison.
      *
-     * @param id a random id
      * @param contacts the nodes that are believed to be members; their reports correct this
-     * @param tickNanos the interval of {@link #tick}
      * @param send sends a message to the Gateway of a node
      */
     public HashCollector(UUID id, Collection<String> contacts, long tickNanos, BiConsumer<String, Rpc> send) {

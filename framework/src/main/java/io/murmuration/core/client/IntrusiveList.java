@@ -7,15 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A doubly linked list in insertion order that exposes its links, so that any item can be removed in constant time. The
  * owner bounds its size. Not thread-safe.
- *
- * @param <T> the item type
  */
 final class IntrusiveList<T> {
-    /**
-     * An item's position in the list.
-     *
-     * @param <T> the item type
-     */
+    /** An item's position in the list. */
     static final class Link<T> {
         final T what;
         private @Nullable Link<T> former;

@@ -41,13 +41,7 @@ public final class Lookup {
     private final Set<String> silent = new TreeSet<>();
     private final Set<String> empty = new TreeSet<>();
 
-    /**
-     * Creates a lookup that does not know the group yet.
-     *
-     * @param group the group's name, for messages
-     * @param node this node's name
-     * @param electionTimeout T
-     */
+    /** Creates a lookup that does not know the group yet. */
     public Lookup(String group, String node, Duration electionTimeout) {
         this.group = group;
         this.node = node;
@@ -57,12 +51,10 @@ public final class Lookup {
     /**
      * The result of a lookup.
      *
-     * @param group the group's id
      * @param another whether the id differs from the one found before
      * @param nodes the members, according to one of them
      */
     public record Known(UUID group, boolean another, List<String> nodes) {
-        /** Copies the list. */
         public Known {
             nodes = List.copyOf(nodes);
         }
@@ -72,7 +64,6 @@ public final class Lookup {
      * Chooses the nodes to probe. Called every T / 2.
      *
      * @param contacts the nodes whose address is known, in the order in which to probe them
-     * @param now the monotonic clock
      * @return the nodes to send {@link FoundingRpc.BootstrapProbe} to
      */
     public List<String> tick(Collection<String> contacts, long now) {
@@ -125,9 +116,6 @@ public final class Lookup {
     /**
      * Handles a node's reply to a probe.
      *
-     * @param from the sender
-     * @param rpc the reply
-     * @param now the monotonic clock
      * @return the updated result, or null if nothing has changed
      */
     public @Nullable Known heard(String from, FoundingRpc rpc, long now) {

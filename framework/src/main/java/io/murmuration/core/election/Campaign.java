@@ -109,7 +109,6 @@ final class Campaign {
      * equal logs the one whose name sorts later. Its timer keeps running in case the other fails.
      *
      * @param other the pre-vote request that this node has granted
-     * @param ownLast the last entry of this node's log
      */
     boolean yieldsTo(FencePurpose.PreVoteOf other, EntryId ownLast, ElectionState state) {
         boolean first = ownLast.equals(other.request().last())

@@ -27,7 +27,6 @@ public record ElectionSettings(Duration timeout, int priority, OptionalInt lease
      * No priority and no leases.
      *
      * @param timeout T
-     * @return the settings
      */
     public static ElectionSettings of(Duration timeout) {
         return new ElectionSettings(timeout, 0, OptionalInt.empty());

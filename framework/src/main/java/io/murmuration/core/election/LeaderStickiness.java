@@ -10,11 +10,9 @@ final class LeaderStickiness {
     /**
      * Whether a request for a vote or a pre-vote is refused because there is a leader.
      *
-     * @param leads whether this node leads
      * @param silence nanoseconds since a leader was heard; Long.MAX_VALUE if none ever was
      * @param timeout the minimum election timeout
      * @param transfer whether the leader itself asked for the campaign (thesis 3.10)
-     * @return true to refuse
      */
     static boolean refuses(boolean leads, long silence, long timeout, boolean transfer) {
         return !transfer && (leads || silence < timeout);

@@ -34,26 +34,13 @@ public final class Liveness {
     /**
      * Connect to a node, and report the outcome with {@link #opened}, {@link #refused} or {@link #failed}. Report the
      * end of an opened connection with {@link #closed}.
-     *
-     * @param node its name
-     * @param attempt the id to report with the outcome
      */
     public record Connect(String node, long attempt) implements Action {}
 
-    /**
-     * Close a connection, or cancel an attempt, that is no longer needed.
-     *
-     * @param node the node's name
-     * @param attempt the id from {@link Connect}
-     */
+    /** Close a connection, or cancel an attempt, that is no longer needed. */
     public record Close(String node, long attempt) implements Action {}
 
-    /**
-     * Notify a group that a node's process is down.
-     *
-     * @param group the group's name
-     * @param node the node's name
-     */
+    /** Notify a group that a node's process is down. */
     public record Gone(String group, String node) implements Action {}
 
     private static final class Connection {
@@ -90,10 +77,7 @@ public final class Liveness {
     /**
      * Replaces the set of nodes whose processes are monitored for a group.
      *
-     * @param group its name
      * @param nodes the nodes; empty for none
-     * @param now nanoseconds on a monotonic clock
-     * @return the actions to perform
      */
     public List<Action> near(String group, Collection<String> nodes, long now) {
         List<Action> actions = new ArrayList<>();
@@ -120,13 +104,7 @@ public final class Liveness {
         return actions;
     }
 
-    /**
-     * A node has accepted the connection.
-     *
-     * @param node its name
-     * @param attempt the id from {@link Connect}
-     * @param now the monotonic clock in nanoseconds
-     */
+    /** A node has accepted the connection. */
     public void opened(String node, long attempt, long now) {
         Connection connection = current(node, attempt);
         if (connection == null || !connection.connecting) {
@@ -139,14 +117,7 @@ public final class Liveness {
         connection.goneSince = Deadline.NEVER;
     }
 
-    /**
-     * The other side has closed a connection.
-     *
-     * @param node the other node's name
-     * @param attempt the id from {@link Connect}
-     * @param now the monotonic clock in nanoseconds
-     * @return the actions to perform
-     */
+    /** The other side has closed a connection. */
     public List<Action> closed(String node, long attempt, long now) {
         List<Action> actions = new ArrayList<>();
         Connection connection = current(node, attempt);
@@ -166,14 +137,7 @@ public final class Liveness {
         return actions;
     }
 
-    /**
-     * A node's host has refused the connection.
-     *
-     * @param node the node's name
-     * @param attempt the id from {@link Connect}
-     * @param now the monotonic clock in nanoseconds
-     * @return the actions to perform
-     */
+    /** A node's host has refused the connection. */
     public List<Action> refused(String node, long attempt, long now) {
         List<Action> actions = new ArrayList<>();
         Connection connection = current(node, attempt);
@@ -196,13 +160,7 @@ public final class Liveness {
         return actions;
     }
 
-    /**
-     * An attempt has failed for another reason: there was no answer, or the node's address is unknown.
-     *
-     * @param node the node's name
-     * @param attempt the id from {@link Connect}
-     * @param now the monotonic clock in nanoseconds
-     */
+    /** An attempt has failed for another reason: there was no answer, or the node's address is unknown. */
     public void failed(String node, long attempt, long now) {
         Connection connection = current(node, attempt);
         if (connection != null && connection.connecting) {
@@ -225,12 +183,7 @@ public final class Liveness {
         return at;
     }
 
-    /**
-     * Starts the connection attempts that are due.
-     *
-     * @param now the monotonic clock in nanoseconds
-     * @return the actions to perform
-     */
+    /** Starts the connection attempts that are due. */
     public List<Action> wake(long now) {
         List<Action> actions = new ArrayList<>();
         for (Map.Entry<String, Connection> entry : connections.entrySet()) {

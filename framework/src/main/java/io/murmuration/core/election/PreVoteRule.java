@@ -13,7 +13,6 @@ final class PreVoteRule {
      * Whether the pre-vote is granted. {@link LeaderStickiness} checks for a recent leader, both before and after the
      * fence.
      *
-     * @param ownTerm the voter's term
      * @param proposed the term in which the requester would campaign
      * @param candidateLast the last entry of the requester's log
      * @param ownLast the last entry of the voter's log after its fence was answered

@@ -46,11 +46,7 @@ final class VoteHandler {
         state.fence(new FencePurpose.PreVoteOf(from, request), now);
     }
 
-    /**
-     * Decides a pre-vote request after Log has reported its position.
-     *
-     * @return whether the pre-vote was granted
-     */
+    /** Decides a pre-vote request after Log has reported its position. */
     boolean decide(FencePurpose.PreVoteOf asked, EntryId ownLast, long now) {
         PreVote request = asked.request();
         boolean granted =
@@ -76,8 +72,6 @@ final class VoteHandler {
     /**
      * Decides a vote request after Log has reported its position at the fence of the request's term. The vote changes
      * in memory immediately, and the reply waits for the disk.
-     *
-     * @return whether the vote was granted
      */
     boolean decide(FencePurpose.VoteOf asked, EntryId ownLast, long now) {
         RequestVote request = asked.request();

@@ -15,10 +15,6 @@ final class VoteRule {
     /**
      * Whether the candidate receives the vote of a term.
      *
-     * @param ballot the voter's term and vote
-     * @param term the candidate's term
-     * @param candidate the candidate
-     * @param candidateLast the last entry of the candidate's log
      * @param ownLast the last entry of the voter's log, durable or not, after the fence of that term was answered
      * @return true also if this candidate already has the vote of this term
      */

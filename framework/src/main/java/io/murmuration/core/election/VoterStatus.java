@@ -7,8 +7,6 @@ import io.murmuration.core.model.Peer;
 /**
  * The leader's view of another voter that it has heard within T.
  *
- * @param peer the voter
- * @param said its latest heartbeat reply
  * @param stays whether it remains a voter after any membership change in progress
  */
 record VoterStatus(Peer peer, HeartbeatReply said, boolean stays) {

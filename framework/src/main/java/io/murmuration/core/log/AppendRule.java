@@ -13,10 +13,7 @@ final class AppendRule {
      * "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm" (§5.3). Entries in
      * the compacted prefix are committed and therefore match.
      *
-     * @param tail the follower's log
-     * @param commit its commit index
      * @param previous the entry that precedes the leader's entries
-     * @return whether the log contains it
      */
     static boolean matches(LogTail tail, long commit, EntryId previous) {
         if (previous.index() < tail.base().index()) {
@@ -41,8 +38,6 @@ final class AppendRule {
      * in the log" (§5.3). A message that is merely stale or short causes no conflict.
      *
      * @param tail the follower's log, which contains the entry that precedes them
-     * @param commit its commit index
-     * @param entries the leader's entries
      * @return a position in {@code entries}, or its size if the log has them all
      */
     static int firstLacking(LogTail tail, long commit, List<Entry> entries) {
@@ -68,8 +63,6 @@ final class AppendRule {
      * Whether the entries follow {@code previous} without a gap, with terms that never decrease or exceed the leader's.
      *
      * @param previous the entry that precedes them
-     * @param entries the leader's entries
-     * @param term the leader's term
      * @return false for a message that no correct leader sends
      */
     static boolean wellFormed(EntryId previous, List<Entry> entries, long term) {

@@ -32,7 +32,6 @@ public record Capabilities(
     public static final Capabilities NONE = new Capabilities(
             FeatureLevel.BASE, Set.of(), command -> FeatureLevel.BASE, command -> Set.of(command.manifest()), Map.of());
 
-    /** Copies the collections. */
     public Capabilities {
         typeParts = Set.copyOf(typeParts);
         sharedSettings = Map.copyOf(sharedSettings);

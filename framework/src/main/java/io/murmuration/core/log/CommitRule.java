@@ -15,10 +15,8 @@ final class CommitRule {
      * and log[N].term == currentTerm: set commitIndex = N" (figure 2). "Only log entries from the leader's current term
      * are committed by counting replicas" (§5.4.2).
      *
-     * @param members the current configuration
      * @param match each member's durable match index, including the leader's
      * @param commit the commit index so far
-     * @param term the leader's term
      * @param termAt the term of the leader's entry at an index
      * @return the new commit index, or the old one
      */
@@ -36,7 +34,6 @@ final class CommitRule {
      * may differ from the leader's log.
      *
      * @param commit the commit index so far
-     * @param leaderCommit the leader's commit index
      * @param verified the last index that the leader's message verified
      * @return the new commit index, or the old one
      */

@@ -30,9 +30,7 @@ final class ConflictHint {
      * Computes the next index for the leader to probe. Logs that share an entry of a term also share that term's first
      * entry. The leader therefore probes its last entry of the hinted term, or skips the whole term if it has none.
      *
-     * @param tail the leader's log
      * @param rejected the index that the follower did not have
-     * @param hint the follower's hint
      * @return an index below {@code rejected}, at least the leader's base
      */
     static long previous(LogTail tail, long rejected, EntryId hint) {

@@ -5,10 +5,7 @@ import io.murmuration.core.model.Peer;
 /**
  * A point-in-time view of what the leader's Log knows about another member. Times are in nanoseconds.
  *
- * @param peer the member
- * @param replicationState its replication state
  * @param match its durable match index
- * @param answered whether it has replied to this leader
  * @param silence the time since its Log last replied; an idle follower is contacted only every 2 T; 0 while the group
  *     is quiescent
  * @param stillness how long it has made no progress since it fell behind

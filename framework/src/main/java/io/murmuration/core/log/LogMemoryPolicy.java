@@ -30,7 +30,6 @@ final class LogMemoryPolicy {
      * @param share in bytes as {@link LogTail#bytes} counts; {@link Long#MAX_VALUE} if only the settings apply
      * @param strict whether a leader refuses proposals that would exceed the share
      * @param pin the index after which entries must be kept
-     * @param now the monotonic clock
      */
     void share(long share, boolean strict, long pin, long now) {
         LogSettings settings = state.settings();

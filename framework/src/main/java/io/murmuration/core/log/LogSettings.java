@@ -43,12 +43,10 @@ public record LogSettings(
     /**
      * Settings of a Log that activates no feature level.
      *
-     * @param electionTimeout T
      * @param logBytesMax the size limit of the log in memory
      * @param tailBytesMax the tail for slow followers
      * @param replaceLost whether a lost disk is replaced automatically
      * @param knows whether this version can decode a command
-     * @param types the types that it knows
      */
     public LogSettings(
             Duration electionTimeout,
@@ -63,7 +61,6 @@ public record LogSettings(
     /**
      * Settings of a Log that accepts commands of all types.
      *
-     * @param electionTimeout T
      * @param logBytesMax the size limit of the log in memory
      * @param tailBytesMax the tail for slow followers
      * @param replaceLost whether a lost disk is replaced automatically
@@ -75,7 +72,6 @@ public record LogSettings(
     /**
      * Settings of a Log that replaces a lost disk only on request.
      *
-     * @param electionTimeout T
      * @param logBytesMax the size limit of the log in memory
      * @param tailBytesMax the tail for slow followers
      */

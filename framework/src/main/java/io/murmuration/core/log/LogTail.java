@@ -31,7 +31,6 @@ final class LogTail {
      * Creates the tail from recovered entries.
      *
      * @param base the last entry before them
-     * @param recovered the entries
      * @param recentBytes the cache size, which should cover what followers and the Machine need while they keep up
      */
     LogTail(EntryId base, List<Entry> recovered, long recentBytes) {

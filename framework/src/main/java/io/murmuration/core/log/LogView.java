@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A point-in-time view of a {@link ReplicatedLog}.
  *
- * @param last the last entry
  * @param durable the last index that is durable here
- * @param commit the commit index
  * @param snapshot the last index that the newest snapshot includes, or 0
  * @param room its memory use and limit
  * @param oldestWrite how long the oldest unfinished write has waited for the disk, in nanoseconds; 0 if there is none
@@ -37,10 +35,8 @@ public record LogView(
     /**
      * The log's memory use.
      *
-     * @param bytes the size of the log
      * @param queued the size of the queued proposals
      * @param bytesMax {@code murmuration.log-bytes-max}, or this log's share while the node is short of memory
-     * @param shared whether the limit is that share
      */
     public record Room(long bytes, long queued, long bytesMax, boolean shared) {}
 

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * configuration, so a repeated request has the same target.
  *
  * @param what the request in words, such as "add n4"
- * @param voters the future voters
  * @param joining the nodes whose incarnation is needed first: new voters, and a voter that has lost its disk
  * @param learners the current learners that remain learners
  */

@@ -14,7 +14,6 @@ public sealed interface AdminRequest {
      * @param nodes the names of nodes, at least one
      */
     record AddMembers(List<String> nodes) implements AdminRequest {
-        /** Copies the list. */
         public AddMembers {
             nodes = List.copyOf(nodes);
         }
@@ -26,7 +25,6 @@ public sealed interface AdminRequest {
      * @param nodes the names of nodes, at least one
      */
     record RemoveMembers(List<String> nodes) implements AdminRequest {
-        /** Copies the list. */
         public RemoveMembers {
             nodes = List.copyOf(nodes);
         }
@@ -38,17 +36,12 @@ public sealed interface AdminRequest {
      * @param nodes the names of nodes, at least one
      */
     record SetMembers(List<String> nodes) implements AdminRequest {
-        /** Copies the list. */
         public SetMembers {
             nodes = List.copyOf(nodes);
         }
     }
 
-    /**
-     * Replaces a member that has lost its disk with the node's current incarnation, which joins as a learner.
-     *
-     * @param node the name of a member
-     */
+    /** Replaces a member that has lost its disk with the node's current incarnation, which joins as a learner. */
     record ReplaceMember(String node) implements AdminRequest {}
 
     /**

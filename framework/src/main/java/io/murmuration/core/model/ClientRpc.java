@@ -16,17 +16,12 @@ public sealed interface ClientRpc extends Rpc {
      */
     Duration SESSION_IDLE_MAX = Duration.ofHours(1);
 
-    /**
-     * The random 128-bit id that the Gateway chose when it started.
-     *
-     * @return the id of the Gateway instance
-     */
+    /** The random 128-bit id that the Gateway chose when it started. */
     UUID gatewayId();
 
     /**
      * Requests a session for this Gateway instance. Sent to the leader's Log.
      *
-     * @param gatewayId the id of the Gateway instance
      * @param batch the message's number among those that the Gateway has proposed
      */
     record Open(UUID gatewayId, long batch) implements ClientRpc {}
@@ -34,16 +29,13 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * Proposes commands. Sent to the leader's Log.
      *
-     * @param gatewayId the id of the Gateway instance
      * @param batch the message's number among those that the Gateway has proposed; identifies this copy of the commands
      *     in a refusal
-     * @param session the session number from {@link Opened}
      * @param lowest the session's lowest unanswered sequence number
      * @param proposals the commands, by ascending sequence number
      */
     record Propose(UUID gatewayId, long batch, long session, long lowest, List<Proposal> proposals)
             implements ClientRpc {
-        /** Copies the list. */
         public Propose {
             proposals = List.copyOf(proposals);
         }
@@ -53,7 +45,6 @@ public sealed interface ClientRpc extends Rpc {
      * One command of a {@link Propose}.
      *
      * @param sequence its sequence number within the session
-     * @param command the command as the client encoded it
      */
     record Proposal(long sequence, Encoded command) {}
 
@@ -72,10 +63,8 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * Refuses one copy of some proposals. From Log to Gateway.
      *
-     * @param gatewayId the id of the Gateway instance
      * @param batch the number of the refused {@link Propose} or {@link Open}
      * @param sequences the sequence numbers of the refused commands; empty for an {@link Open}
-     * @param refusal the reason
      * @param leader the leader's node, or null if it is unknown
      * @param surely true if this copy was never appended, or can never commit because another entry is committed at its
      *     index; false if the node lost leadership with the entry in its log, so that it may still commit
@@ -87,29 +76,20 @@ public sealed interface ClientRpc extends Rpc {
             Refusal refusal,
             @Nullable String leader,
             boolean surely) implements ClientRpc {
-        /** Copies the list. */
         public Refused {
             sequences = List.copyOf(sequences);
         }
     }
 
-    /**
-     * The session is open. From the leader's Machine to the Gateway.
-     *
-     * @param gatewayId the id of the Gateway instance
-     * @param session the session's number
-     */
+    /** The session is open. From the leader's Machine to the Gateway. */
     record Opened(UUID gatewayId, long session) implements ClientRpc {}
 
     /**
      * The outcomes of committed commands. From the leader's Machine to the Gateway.
      *
-     * @param gatewayId the id of the Gateway instance
-     * @param session the session
      * @param outcomes one for each command
      */
     record Outcomes(UUID gatewayId, long session, List<Outcome> outcomes) implements ClientRpc {
-        /** Copies the list. */
         public Outcomes {
             outcomes = List.copyOf(outcomes);
         }
@@ -118,7 +98,6 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * The outcome of one command.
      *
-     * @param sequence the command's sequence number
      * @param index the index at which the command took effect, not that of a retry
      * @param reply the fold's reply, or the reason why the command was not applied
      */
@@ -126,11 +105,7 @@ public sealed interface ClientRpc extends Rpc {
 
     /** The Machine's response to a command. */
     sealed interface Reply {
-        /**
-         * The fold replied.
-         *
-         * @param value the reply, encoded
-         */
+        /** The fold replied. */
         record Replied(Encoded value) implements Reply {
             /** The reply to a {@code Command<Void>}. Pekko reserves serializer 0 for null. */
             public static final Replied VOID = new Replied(new Encoded(0, "", new byte[0]));
@@ -180,11 +155,7 @@ public sealed interface ClientRpc extends Rpc {
             }
         }
 
-        /**
-         * The command took effect, but its reply cannot be encoded.
-         *
-         * @param why the reason
-         */
+        /** The command took effect, but its reply cannot be encoded. */
         record Unencodable(String why) implements Reply {
             /** Replaces the reply of an idempotency key when the table is full. Snapshots hold the text. */
             public static final Unencodable EVICTED = new Unencodable("evicted");
@@ -203,7 +174,6 @@ public sealed interface ClientRpc extends Rpc {
      * Requests the index that must be applied before a linearizable read (thesis 6.4). Sent to the leader's Log. Writes
      * nothing to the log.
      *
-     * @param gatewayId the id of the Gateway instance
      * @param id the Gateway's number for the batch of reads that wait for the response
      */
     record ReadIndex(UUID gatewayId, long id) implements ClientRpc {}
@@ -212,8 +182,6 @@ public sealed interface ClientRpc extends Rpc {
      * Returns the read index, after a majority has confirmed the leader in a heartbeat round that started after the
      * request arrived. From the leader's Election to the Gateway.
      *
-     * @param gatewayId the id of the Gateway instance
-     * @param id the id of the {@link ReadIndex} request
      * @param index the index that must be applied before reading
      */
     record ReadReady(UUID gatewayId, long id, long index) implements ClientRpc {}
@@ -221,9 +189,7 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * This node cannot serve the read. From Log or Election to the Gateway.
      *
-     * @param gatewayId the id of the Gateway instance
      * @param id the id of the {@link ReadIndex} request
-     * @param refusal the reason
      * @param leader the leader's node, or null if it is unknown
      */
     record ReadRefused(
@@ -238,7 +204,6 @@ public sealed interface ClientRpc extends Rpc {
      *
      * @param gatewayId the id of the requesting Gateway instance
      * @param id the Gateway's number for this query, the same in each retry
-     * @param query a typed query record
      * @param timeoutMillis the time left until the client's deadline
      */
     record Query(UUID gatewayId, long id, Encoded query, long timeoutMillis) implements ClientRpc {}
@@ -247,7 +212,6 @@ public sealed interface ClientRpc extends Rpc {
      * The response to a {@link Query}. From Gateway to Gateway.
      *
      * @param gatewayId the id of the requesting Gateway instance
-     * @param id the query's number
      * @param index the last index that the state included; 0 if nothing was read
      * @param reply the reply; {@code Declined} if no node can answer the query; {@code Unencodable} if the reply cannot
      *     be sent
@@ -258,7 +222,6 @@ public sealed interface ClientRpc extends Rpc {
      * This node cannot answer the {@link Query} now, but another node may. From Gateway to Gateway.
      *
      * @param gatewayId the id of the requesting Gateway instance
-     * @param id the query's number
      * @param refusal {@code OVERLOADED} if a limit is reached, otherwise {@code CLOSED}
      * @param why the problem on that node, as a sentence
      */
@@ -276,7 +239,6 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * An admin request. Sent to the leader's Log, and repeated until it is settled.
      *
-     * @param gatewayId the id of the Gateway instance
      * @param id the Gateway's number for this request, the same in each retry
      * @param adminRequest the desired result
      * @param timeoutMillis the time left until the operator's deadline
@@ -301,8 +263,6 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * The response to an admin request. From a Log to the Gateway.
      *
-     * @param gatewayId the id of the Gateway instance
-     * @param id the Gateway's number for the request
      * @param response the leader's result, or that this node is not the leader
      * @param term the term that the sender leads, or 0; a result is valid only if the request was last confirmed in
      *     that term

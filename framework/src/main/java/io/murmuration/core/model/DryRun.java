@@ -13,7 +13,6 @@ import java.util.TreeMap;
  * @param continues whether the log ends with the entries of the previous result
  */
 public record DryRun(long number, List<Entry> entries, boolean continues) {
-    /** Copies the list. */
     public DryRun {
         entries = List.copyOf(entries);
     }
@@ -31,8 +30,6 @@ public record DryRun(long number, List<Entry> entries, boolean continues) {
     /**
      * The result of a dry run.
      *
-     * @param term the leader's term
-     * @param number the request's number
      * @param count how many of the entries were folded and may be appended; at least one
      * @param replaced by index, the {@link Payload.Aborted} or {@link Payload.Held} to log in place of an entry
      */

@@ -4,7 +4,6 @@ package io.murmuration.core.model;
  * Identifies one leadership. Raft assumes that a term has one leader, which no longer holds once a node is restored
  * from a backup and votes again. The nonce distinguishes two leaderships of the same term.
  *
- * @param term the term
  * @param nonce chosen by the leader when it was elected; never {@link #NO_NONCE}
  * @param previous the last entry of the leader's log at that moment
  */
@@ -25,12 +24,8 @@ public record Epoch(long term, long nonce, EntryId previous) {
      * Creates the epoch of a newly elected leader. The nonce includes the clocks, because a node and a restored copy of
      * it may differ in nothing else.
      *
-     * @param leader the leader
-     * @param term its term
      * @param previous the last entry of its log
-     * @param nanos its monotonic clock
      * @param millis its wall clock
-     * @return the epoch
      */
     public static Epoch begin(Peer leader, long term, EntryId previous, long nanos, long millis) {
         long nonce = mix(mix(mix(leader.incarnation().getLeastSignificantBits()) ^ nanos) ^ millis);

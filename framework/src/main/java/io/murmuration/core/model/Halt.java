@@ -22,17 +22,9 @@ public sealed interface Halt {
     /**
      * This group was started by mistake: its nodes were already members of another group with the same name, or it is
      * one of two recoveries of the same group.
-     *
-     * @param original the id of the other group
-     * @param members the other group's members
      */
     record Duplicate(UUID original, Members members) implements Halt {}
 
-    /**
-     * An operator has recovered this group from a survivor, which continues it under another id.
-     *
-     * @param successor the id of the recovered group
-     * @param members its members
-     */
+    /** An operator has recovered this group from a survivor, which continues it under another id. */
     record Superseded(UUID successor, Members members) implements Halt {}
 }

@@ -17,8 +17,6 @@ public sealed interface HandOverStep {
     /**
      * From Election: asks Log to hold back proposals and let the target catch up. Log replies with {@link Level} or
      * {@link GivenUp}.
-     *
-     * @param to the target of the transfer
      */
     record Chosen(Peer to) implements HandOverStep {}
 
@@ -32,8 +30,6 @@ public sealed interface HandOverStep {
     /**
      * From Log: the target holds the whole log, so no voter can refuse it as out of date. Election then tells it to
      * campaign.
-     *
-     * @param to the target of the transfer
      */
     record Level(Peer to) implements HandOverStep {}
 

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * so a session applies it once, and an older leader refuses it as an unknown type. The bytes are a version, the kind,
  * and the target in UTF-8.
  *
- * @param kind what to do
  * @param target a timer's {@linkplain ManagedState.Timer#idOf id}, or an effect's id; empty for all timers
  */
 public record Intervention(Kind kind, String target) {

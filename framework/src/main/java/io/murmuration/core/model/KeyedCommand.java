@@ -10,9 +10,7 @@ import org.jspecify.annotations.Nullable;
  * an older leader refuses as an unknown type. The bytes are a version, the command's serializer id, the fingerprint,
  * the key's length, the key in UTF-8, and the command.
  *
- * @param key the caller's key
  * @param fingerprint see {@link Codec#fingerprint}
- * @param command the command
  */
 public record KeyedCommand(String key, long fingerprint, Encoded command) {
     private static final int SERIALIZER = -0x4B4559;
@@ -32,7 +30,6 @@ public record KeyedCommand(String key, long fingerprint, Encoded command) {
         return new Encoded(SERIALIZER, command.manifest(), bytes.array());
     }
 
-    /** {@return whether a logged command has a key} */
     public static boolean isKeyed(Encoded logged) {
         return logged.serializer() == SERIALIZER;
     }

@@ -34,7 +34,6 @@ public record Lineage(List<Epoch> epochs) {
     /**
      * The leadership of a term.
      *
-     * @param term a term
      * @return its epoch, or null if none is known
      */
     public @Nullable Epoch of(long term) {
@@ -78,8 +77,6 @@ public record Lineage(List<Epoch> epochs) {
     /**
      * The leadership that wrote an entry.
      *
-     * @param last the last entry of a log
-     * @param index an index of that log
      * @return its epoch, or null if that is not known or the log is shorter
      */
     public @Nullable Epoch at(EntryId last, long index) {

@@ -10,10 +10,8 @@ public sealed interface MachineRpc extends Rpc {
      * Reports the chained hash of the outcomes from the start of the current hash epoch up to an index. It is equal on
      * all nodes of the same shape, unless one of them has diverged.
      *
-     * @param index the index
      * @param shape the fingerprint of the sender's reply encoding ({@link Codec#replyShape}); hashes of different
      *     shapes are not comparable
-     * @param chain the chained hash at that index
      */
     record OutcomeHash(long index, long shape, long chain) implements MachineRpc {}
 
@@ -21,9 +19,7 @@ public sealed interface MachineRpc extends Rpc {
      * Asks a member for the hash of its whole state at an index. Sent to the member's Gateway, and repeated until the
      * comparison ends. Only a node that has answered {@link #probe} with a {@link HashReport} can read it.
      *
-     * @param comparison the random id of the comparison
      * @param attempt counts the indices that the comparison has tried; a higher attempt replaces the lower ones
-     * @param index the index
      * @param pause whether to stop folding while the state is hashed, which a mutable state needs
      * @param leaseMillis how long the request holds unless it is repeated; 0 asks for no hash, only for a report
      */
@@ -48,8 +44,6 @@ public sealed interface MachineRpc extends Rpc {
     /**
      * Answers a {@link HashWanted}, and reports its progress.
      *
-     * @param comparison the id of the comparison
-     * @param attempt the attempt that the stage refers to
      * @param stage how far the member is
      * @param detail the hash if the stage is {@code HASHED}, the reason if it is {@code FAILED}, and otherwise empty
      * @param applied the member's last applied index
@@ -57,7 +51,6 @@ public sealed interface MachineRpc extends Rpc {
      */
     record HashReport(UUID comparison, long attempt, Stage stage, String detail, long applied, List<String> members)
             implements MachineRpc {
-        /** Copies the list. */
         public HashReport {
             members = List.copyOf(members);
         }

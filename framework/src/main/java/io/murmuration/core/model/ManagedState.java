@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param version the active machine version
  * @param timers the pending timers, by due time and then in the order in which they were scheduled
  * @param effects the undelivered effects; those of one key are adjacent and in order
- * @param retention the retention of idempotency keys
  * @param keys the retained idempotency keys, oldest first
  */
 public record ManagedState(int version, List<Timer> timers, List<Effect> effects, Retention retention, List<Key> keys) {
@@ -59,20 +58,14 @@ public record ManagedState(int version, List<Timer> timers, List<Effect> effects
      */
     public record Parked(String queue) implements Hold {}
 
-    /**
-     * The leader could not read the timer's command. It waits for an operator.
-     *
-     * @param why the leader's error
-     */
+    /** The leader could not read the timer's command. It waits for an operator. */
     public record SetAside(String why) implements Hold {}
 
     /**
      * A pending timer.
      *
-     * @param key its key
      * @param dueMillis the elapsed log time from which it may fire
      * @param sequence orders timers that are due together; local to a replica, and not stored
-     * @param command the command that it applies
      * @param hold why it does not fire although it is due, or null
      */
     public record Timer(
@@ -95,11 +88,8 @@ public record ManagedState(int version, List<Timer> timers, List<Effect> effects
     /**
      * An undelivered effect.
      *
-     * @param key its key
-     * @param id its id
      * @param index the index of the entry that emitted it
      * @param timeMillis the log time of that entry, in milliseconds since 1970
-     * @param value the value for the handler
      * @param elapsedMillis the elapsed log time at that entry, or {@link #UNKNOWN}
      */
     public record Effect(String key, UUID id, long index, long timeMillis, Encoded value, long elapsedMillis) {
@@ -120,9 +110,7 @@ public record ManagedState(int version, List<Timer> timers, List<Effect> effects
     /**
      * A used idempotency key.
      *
-     * @param key the caller's key
      * @param fingerprint identifies the command
-     * @param index the index of the command
      * @param elapsedMillis the elapsed log time at that index
      * @param reply the command's reply, or a placeholder of the same kind if that was evicted
      * @param contents this replica's {@link Codec#contents} of the command, or 0. Like the reply, it can differ between

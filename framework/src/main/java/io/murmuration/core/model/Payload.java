@@ -8,11 +8,7 @@ public sealed interface Payload {
     /** The approximate size in bytes of a payload, excluding any command. */
     int SMALL = 48;
 
-    /**
-     * The approximate size, as counted against memory and message limits.
-     *
-     * @return the size in bytes
-     */
+    /** The approximate size, as counted against memory and message limits. */
     default int size() {
         return SMALL;
     }
@@ -24,7 +20,6 @@ public sealed interface Payload {
      * Opens a session for a Gateway (thesis 6.3). The session's number is the index of this entry, plus from feature
      * level 4 a hash of the instance id. A duplicate from the same Gateway instance returns the existing session.
      *
-     * @param gatewayId the id of the Gateway instance
      * @param node the Gateway's node, to which replies are sent
      */
     record OpenSession(UUID gatewayId, String node) implements Payload {}
@@ -32,11 +27,9 @@ public sealed interface Payload {
     /**
      * A user's command within a session.
      *
-     * @param session the session's number
      * @param sequence the command's sequence number within the session, from 1
      * @param lowest the session's lowest unanswered sequence number when this was proposed; cached replies below it may
      *     be evicted
-     * @param command the command as the client encoded it
      */
     record Proposed(long session, long sequence, long lowest, Encoded command) implements Payload {
         @Override
@@ -45,11 +38,7 @@ public sealed interface Payload {
         }
     }
 
-    /**
-     * A change of members (§6) or of their feature level. It takes effect as soon as it is appended.
-     *
-     * @param members the members from this entry on
-     */
+    /** A change of members (§6) or of their feature level. It takes effect as soon as it is appended. */
     record MembersSet(Members members) implements Payload {
         @Override
         public int size() {
@@ -76,7 +65,6 @@ public sealed interface Payload {
      * The leader's decision, after a dry run, that a timer does not fire yet. It keeps its command and its due time.
      *
      * @param original the {@link Tick} or {@link Resume} that would have fired it
-     * @param hold what it waits for
      */
     record Held(Payload original, ManagedState.Hold hold) implements Payload {
         /** Rejects payloads that fire no timer. */
@@ -98,7 +86,6 @@ public sealed interface Payload {
      * Removes a delivered effect from the backlog. Ignored unless the effect is the first of its key.
      *
      * @param key the {@linkplain ManagedState#nameOf name} of the effect's key
-     * @param id the effect's id
      * @param result the command that the handler returned, or null
      */
     record EffectCompleted(String key, UUID id, @Nullable Encoded result) implements Payload {
@@ -108,11 +95,7 @@ public sealed interface Payload {
         }
     }
 
-    /**
-     * Changes the retention of idempotency keys.
-     *
-     * @param retention the retention from this entry on
-     */
+    /** Changes the retention of idempotency keys. */
     record RetentionSet(ManagedState.Retention retention) implements Payload {}
 
     /**

@@ -9,9 +9,6 @@ import java.util.UUID;
  *
  * @param origin identifies the state and the parameters of the restore, and becomes the first half of the group's id
  * @param last the index and term at which the new log begins
- * @param nodes the names of the initial members
- * @param featureLevel the level at which the group begins
- * @param predecessors the groups that it continues
  */
 public record RestorePoint(long origin, EntryId last, List<String> nodes, int featureLevel, Predecessors predecessors) {
     /** Sorts the nodes, and raises the level to the first one that stores predecessors. */
@@ -20,29 +17,17 @@ public record RestorePoint(long origin, EntryId last, List<String> nodes, int fe
         featureLevel = Math.max(featureLevel, FeatureLevel.LINEAGE);
     }
 
-    /**
-     * {@return an id for a group that starts here}
-     *
-     * @param random a random id
-     */
+    /** {@return an id for a group that starts here} */
     public UUID groupId(UUID random) {
         return new UUID(origin, random.getLeastSignificantBits());
     }
 
-    /**
-     * {@return whether a group has started here}
-     *
-     * @param group its id
-     */
+    /** {@return whether a group has started here} */
     public boolean isStartOf(UUID group) {
         return group.getMostSignificantBits() == origin;
     }
 
-    /**
-     * {@return the configuration at {@link #last}}
-     *
-     * @param founded the group's initial members
-     */
+    /** {@return the configuration at {@link #last}} */
     public Members members(Members founded) {
         return founded.withFeatureLevel(featureLevel).withPredecessors(predecessors);
     }

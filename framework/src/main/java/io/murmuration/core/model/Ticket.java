@@ -3,9 +3,6 @@ package io.murmuration.core.model;
 /**
  * A token that a leader issues for an admin request that is new to it. The leader starts only when the request returns
  * with the ticket, so a delayed copy of an abandoned request has no effect.
- *
- * @param term the leader's term
- * @param number the ticket's number within that term
  */
 public record Ticket(long term, long number) {
     /**

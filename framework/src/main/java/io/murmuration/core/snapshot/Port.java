@@ -2,32 +2,16 @@ package io.murmuration.core.snapshot;
 
 /** Performs the effects of {@link Snapshots}: one method for each {@link Effect}. */
 public interface Port {
-    /**
-     * Encodes a snapshot in the background.
-     *
-     * @param effect the state to encode
-     */
+    /** Encodes a snapshot in the background. */
     void encode(Effect.Encode effect);
 
-    /**
-     * Decodes a snapshot in the background.
-     *
-     * @param effect the bytes to decode
-     */
+    /** Decodes a snapshot in the background. */
     void decode(Effect.Decode effect);
 
-    /**
-     * Saves a snapshot durably.
-     *
-     * @param effect the snapshot
-     */
+    /** Saves a snapshot durably. */
     void save(Effect.Save effect);
 
-    /**
-     * Reads a snapshot from the store.
-     *
-     * @param effect the snapshot's id
-     */
+    /** Reads a snapshot from the store. */
     void load(Effect.Load effect);
 
     /**
@@ -44,11 +28,7 @@ public interface Port {
      */
     void send(Effect.Send effect);
 
-    /**
-     * Asks Machine for a snapshot.
-     *
-     * @param effect the request
-     */
+    /** Asks Machine for a snapshot. */
     void takeNow(Effect.TakeNow effect);
 
     /**
@@ -65,31 +45,15 @@ public interface Port {
      */
     void compact(Effect.Compact effect);
 
-    /**
-     * Tells Log and Machine that a snapshot can no longer be read.
-     *
-     * @param effect the snapshot's id
-     */
+    /** Tells Log and Machine that a snapshot can no longer be read. */
     void lost(Effect.Lost effect);
 
-    /**
-     * Passes a downloaded snapshot to Log.
-     *
-     * @param effect the snapshot
-     */
+    /** Passes a downloaded snapshot to Log. */
     void install(Effect.Install effect);
 
-    /**
-     * Tells Log that a follower is downloading a snapshot.
-     *
-     * @param effect the follower and the snapshot's index
-     */
+    /** Tells Log that a follower is downloading a snapshot. */
     void pulled(Effect.Pulled effect);
 
-    /**
-     * Logs a warning.
-     *
-     * @param effect the warning
-     */
+    /** Logs a warning. */
     void warn(Effect.Warn effect);
 }

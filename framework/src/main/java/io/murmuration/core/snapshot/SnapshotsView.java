@@ -20,7 +20,6 @@ public record SnapshotsView(
     /** No transfers. */
     public static final SnapshotsView NONE = new SnapshotsView(null, List.of());
 
-    /** Copies the list. */
     public SnapshotsView {
         served = List.copyOf(served);
     }
@@ -38,7 +37,6 @@ public record SnapshotsView(
     /**
      * A local snapshot that failed.
      *
-     * @param index its index
      * @param why the problem and the remedy, as a clause
      */
     public record Failure(long index, String why) {}
@@ -46,8 +44,6 @@ public record SnapshotsView(
     /**
      * A snapshot that this node is downloading. Times are in nanoseconds.
      *
-     * @param held the snapshot
-     * @param received the number of bytes received
      * @param lasts the time since the download started
      * @param stillness the time since the last chunk arrived
      */
@@ -61,18 +57,12 @@ public record SnapshotsView(
     /**
      * A snapshot that another node downloads from this one.
      *
-     * @param to the receiver
      * @param index the last index that it includes
      * @param received the number of bytes that the receiver is known to have
-     * @param size its size in bytes
      */
     public record Served(Peer to, long index, long received, long size) {}
 
-    /**
-     * {@return the progress of a node's download from this one, if known}
-     *
-     * @param to the receiver
-     */
+    /** {@return the progress of a node's download from this one, if known} */
     public Optional<Served> servedTo(Peer to) {
         return served.stream().filter(one -> one.to().equals(to)).findFirst();
     }

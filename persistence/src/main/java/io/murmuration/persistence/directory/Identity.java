@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is written last on first use, so its presence proves that the journal was completely created.
  *
- * @param node the node's name
  * @param journal a random id, chosen once and stored in every segment header
  */
 public record Identity(String node, UUID journal) {

@@ -38,7 +38,6 @@ public interface Disk {
     /** Renames a file atomically within one file system, replacing any file with the new name. */
     void rename(Path from, Path to) throws IOException;
 
-    /** Deletes a file. */
     void delete(Path file) throws IOException;
 
     /** Fsyncs a directory, which makes creations, renames and deletions in it durable. */

@@ -5,7 +5,6 @@ import java.util.List;
 /**
  * Events of one persistence id that are stored atomically.
  *
- * @param persistenceId the owner of the events
  * @param first the sequence number of the first event; the others are consecutive
  * @param events the events, at least one
  */

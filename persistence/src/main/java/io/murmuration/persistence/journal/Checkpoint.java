@@ -19,7 +19,6 @@ public record Checkpoint(long replaced, List<Earlier> earlier, List<Stream> stre
     /**
      * An earlier segment.
      *
-     * @param id its identity
      * @param end where its last record ends
      */
     record Earlier(SegmentId id, long end) {}
@@ -27,10 +26,8 @@ public record Checkpoint(long replaced, List<Earlier> earlier, List<Stream> stre
     /**
      * A persistence id and its sequence numbers.
      *
-     * @param id the number that represents it in records
      * @param highest its highest sequence number, which never decreases
      * @param deletedTo the sequence number up to which events are deleted
-     * @param persistenceId the persistence id
      */
     record Stream(int id, long highest, long deletedTo, String persistenceId) {}
 

@@ -53,7 +53,6 @@ public final class DamageSurvey {
     /**
      * Events that intact records refer to, but that no intact record holds.
      *
-     * @param name the persistence id
      * @param from the first sequence number
      * @param to the last sequence number
      */

@@ -5,11 +5,8 @@ import java.nio.ByteBuffer;
 /**
  * The head of an {@link RecordKind#EVENTS} record. The events follow, each as a length and its bytes.
  *
- * @param stream the number of the persistence id
- * @param first the first sequence number
  * @param previous the last sequence number of the preceding record, or 0. Rejected events leave gaps in the sequence
  *     numbers, so only this field reveals a missing record.
- * @param count the number of events
  */
 record EventsBody(int stream, long first, long previous, int count) {
 

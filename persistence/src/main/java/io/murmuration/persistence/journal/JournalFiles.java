@@ -15,7 +15,6 @@ import java.util.TreeSet;
 /**
  * The files in the journal directory, by kind.
  *
- * @param numbers the numbers of the segments
  * @param unfinished files that never got their final name, so nothing depends on their content
  * @param spares former segments that are kept for reuse
  * @param foreign files that are neither the journal's nor {@linkplain VolumeEntries the volume's}

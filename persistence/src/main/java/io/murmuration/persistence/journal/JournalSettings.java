@@ -14,7 +14,6 @@ import java.util.zip.Checksum;
  * @param queueBytes how many bytes may wait for the disk before writes are refused
  * @param groupBytes the most bytes per fsync; a single request may exceed it
  * @param preallocatedBytes how far zeros are written ahead of the end of the log
- * @param checksums creates checksums for records and headers
  * @param salts supplies the random part of a segment's identity
  */
 public record JournalSettings(

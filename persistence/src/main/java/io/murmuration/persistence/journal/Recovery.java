@@ -37,7 +37,6 @@ public final class Recovery {
     /**
      * The result of a recovery.
      *
-     * @param index the journal's content
      * @param last the last segment, or null if there is none
      * @param superseded the segment that the last one has rewritten, which must be deleted; 0 if none
      * @param torn whether an incomplete, unacknowledged write follows the last segment's records

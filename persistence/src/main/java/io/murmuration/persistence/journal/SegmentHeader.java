@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A file gets its final name only after its header and everything before {@code durableTo} were fsynced, so
  * corruption there is never a torn write.
  *
- * @param id the segment
  * @param journal the identity of the journal to which it belongs
  * @param durableTo the offset up to which the file was durable before it got its name
  * @param recycled whether the file is a reused segment, whose old records may follow the new ones; otherwise only zeros

@@ -88,11 +88,9 @@ final class SegmentReader implements Closeable {
     /**
      * An intact record. Its body is valid until the next read.
      *
-     * @param kind its type
      * @param position where it begins
      * @param next where the next one begins
      * @param groupStart where its write group begins
-     * @param body its content
      */
     record Found(RecordKind kind, long position, long next, long groupStart, ByteBuffer body) {}
 

@@ -21,7 +21,6 @@ final class TailRule {
     /**
      * Examines the end of the last segment.
      *
-     * @param reader the segment
      * @param end where the last intact record ends
      * @param durableTo the offset up to which the segment is known to be durable
      * @return whether there is a torn tail; if not, the log ends cleanly

@@ -81,12 +81,7 @@ public final class SnapshotFolder {
         }
     }
 
-    /**
-     * The parsed name of a snapshot file.
-     *
-     * @param persistenceId the owner of the snapshot
-     * @param sequenceNr its sequence number
-     */
+    /** The parsed name of a snapshot file. */
     public record Name(String persistenceId, long sequenceNr) {
 
         /** Parses a file name; null unless it is exactly a name that the store would write. */

@@ -3,8 +3,6 @@ package io.murmuration.persistence.snapshot;
 /**
  * Selects snapshots by sequence number and timestamp. All bounds are inclusive.
  *
- * @param sequenceNrMin the lowest sequence number
- * @param sequenceNrMax the highest sequence number
  * @param timestampMin the earliest time, in milliseconds since 1970
  * @param timestampMax the latest time, in milliseconds since 1970
  */

@@ -5,11 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stored snapshot.
  *
- * @param persistenceId the owner of the snapshot
- * @param sequenceNr its sequence number
  * @param timestamp when it was taken, in milliseconds since 1970
  * @param metadata what the persistent actor attached, or null
- * @param state the state
  */
 public record SnapshotRecord(
         String persistenceId,

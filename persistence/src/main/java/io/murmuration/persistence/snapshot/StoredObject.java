@@ -3,9 +3,7 @@ package io.murmuration.persistence.snapshot;
 /**
  * An object as Pekko serialization encodes it.
  *
- * @param serializerId the serializer's id
  * @param manifest the serializer's manifest
- * @param bytes the encoded object
  */
 @SuppressWarnings("ArrayRecordComponent") // Handed over, never compared; a copy per event would cost.
 public record StoredObject(int serializerId, String manifest, byte[] bytes) {}

@@ -72,7 +72,6 @@ public final class ServiceNode {
      * Starts nothing yet.
      *
      * @param host whether this node may host replicas
-     * @param shards returns the slot of a shard
      */
     public ServiceNode(NodeContext context, ShardedGroup<?> definition, boolean host, IntFunction<GroupSlot> shards) {
         this.context = context;

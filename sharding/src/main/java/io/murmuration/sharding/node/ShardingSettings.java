@@ -8,7 +8,6 @@ import java.time.Duration;
 /**
  * The validated settings under {@code murmuration.sharding}.
  *
- * @param node this node's name
  * @param rules what this node logs when it leads the placement group
  * @param bytes the budget of one command or page, which leaves room for an entry that exceeds it
  * @param repairs whether this node, as placement leader, refills the replicas of a lost disk by itself

@@ -61,7 +61,6 @@ public sealed interface PlacementCommand {
     /**
      * The result of a {@link PlacementEffect.ComputePlan}.
      *
-     * @param inputsRevision that of the map which was planned
      * @param firstShard the shard to which {@code initial} begins to apply
      * @param initial the initial members of consecutive shards
      */

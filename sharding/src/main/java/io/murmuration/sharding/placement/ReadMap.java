@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one page of what has changed in the map: first the nodes, then the shards.
  *
- * @param lineage that of the reader's copy
  * @param since the revision of the reader's copy
  * @param fromNode the first node to return, or null once all have been read
  * @param fromShard the first shard to return

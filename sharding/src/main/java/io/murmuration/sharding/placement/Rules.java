@@ -22,7 +22,6 @@ public record Rules(
     static final Rules NONE =
             new Rules(List.of(), Duration.ofMinutes(5), Duration.ofSeconds(10), 0, 0, 0, Duration.ZERO);
 
-    /** Copies the list. */
     public Rules {
         initialMembers = List.copyOf(initialMembers);
     }

@@ -32,7 +32,6 @@ public record ShardEntry(
     /**
      * A failed move.
      *
-     * @param count the number of failures in a row
      * @param backingOff whether the next move must still wait
      * @param avoid its target, while others are tried instead; that node's disk may be full
      */

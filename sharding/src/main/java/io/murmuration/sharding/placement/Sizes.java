@@ -24,7 +24,6 @@ public final class Sizes {
         return List.copyOf(items.subList(0, count));
     }
 
-    /** {@return the size of a list of names} */
     public static int of(List<String> names) {
         return 8 + names.stream().mapToInt(Sizes::of).sum();
     }

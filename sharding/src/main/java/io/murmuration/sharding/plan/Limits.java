@@ -3,7 +3,6 @@ package io.murmuration.sharding.plan;
 /**
  * How many steps may be in progress at a time, including those that have started already. Zero starts none.
  *
- * @param replicaMoves the limit for replica moves and repairs
  * @param replicaMovesPerNode the limit for those that add, refill or remove a replica on one running node
  * @param leaderMoves the limit for leadership transfers; with zero, uneven leader counts are accepted
  */

@@ -3,7 +3,6 @@ package io.murmuration.sharding.plan;
 /**
  * A node, as the planner sees it.
  *
- * @param name its name
  * @param zone its zone; empty if it has none, which makes the node a zone of its own
  * @param availability whether it can host replicas
  * @param avoidsLeadership whether it is left out when leaderships are balanced

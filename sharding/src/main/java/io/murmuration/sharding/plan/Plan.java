@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param whyNotBalanced a sentence for an operator; null if nothing is left to do and every shard is healthy
  */
 public record Plan(List<Step> steps, @Nullable String whyNotBalanced) {
-    /** Copies the list. */
     public Plan {
         steps = List.copyOf(steps);
     }

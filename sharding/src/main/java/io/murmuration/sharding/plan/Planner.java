@@ -25,7 +25,6 @@ public final class Planner {
     /**
      * Places the shards of a new service, so that {@link #plan} has nothing to move.
      *
-     * @param shards the number of shards
      * @param replicationFactor the number of voters of each; it gets fewer if fewer nodes are up
      * @param nodes the nodes, of which those that are up are used
      * @return the voters of each shard; the first is the intended leader
@@ -95,8 +94,6 @@ public final class Planner {
      * Plans the next steps. Call it again whenever a step ends or an input changes.
      *
      * @param replicationFactor the number of voters that each shard should have
-     * @param nodes the nodes
-     * @param shards the shards
      * @param limits how many steps may be in progress
      * @return the steps to start now, and what is left to do
      */

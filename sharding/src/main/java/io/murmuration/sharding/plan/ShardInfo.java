@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A shard, as the planner sees it.
  *
- * @param number its number
  * @param voters its voters; empty while they are unknown. One that is not among the nodes counts as unreachable
  * @param leader its leader, or null if none is known
  * @param lostDisks the voters that run with an empty disk
@@ -23,7 +22,6 @@ public record ShardInfo(
         Set<String> barred,
         @Nullable Step inProgress,
         boolean backingOff) {
-    /** Copies the collections. */
     public ShardInfo {
         voters = List.copyOf(voters);
         lostDisks = Set.copyOf(lostDisks);

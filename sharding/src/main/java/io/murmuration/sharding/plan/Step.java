@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * One change to one shard. A repair names its node as {@code to}, and has no {@code from}.
  *
- * @param shard the shard's number
- * @param kind what it changes
  * @param from the node that loses its replica or the leadership; null if a replica is only added
  * @param to the node that gains a replica or the leadership; null if a replica is only removed
  */

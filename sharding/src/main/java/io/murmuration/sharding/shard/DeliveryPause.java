@@ -39,7 +39,6 @@ public final class DeliveryPause {
     /**
      * Creates the coordinator.
      *
-     * @param shards the number of shards
      * @param clients the way to them
      * @param millis the wall clock
      */
@@ -52,7 +51,6 @@ public final class DeliveryPause {
     /**
      * Starts or extends a pause.
      *
-     * @param id identifies the pause
      * @param lease the time after which each shard resumes by itself, 1 ms to 1 day
      * @param timeout how long to keep trying
      * @return a stage that completes when all shards have paused. It fails with an {@link IllegalStateException} if the
@@ -76,7 +74,6 @@ public final class DeliveryPause {
     /**
      * Ends a pause. Repeating it gives the same answer.
      *
-     * @param id the pause
      * @param timeout how long to keep trying
      * @return empty if every shard was paused without interruption; otherwise why not
      */

@@ -11,9 +11,7 @@ import java.util.UUID;
  * @param sender identifies the numbering; see {@link Sent}
  * @param target the number of the shard that applies it
  * @param sequence counts the sender's envelopes for that target, from 1
- * @param command the application's command
  * @param fill present only in an attempt of a full sender, and never in its backlog
- * @param <C> the class of the command
  */
 record Envelope<C>(UUID sender, int target, long sequence, C command, OptionalLong fill)
         implements Relayed<C>, Command<Envelope.Receipt> {

@@ -1,10 +1,6 @@
 package io.murmuration.sharding.shard;
 
-/**
- * What a shard keeps in order to exchange commands with the others.
- *
- * @param shard its own number
- */
+/** What a shard keeps in order to exchange commands with the others. */
 record Mailbox(int shard, Sent sent, Received received, Pauses pauses) {
     static Mailbox empty(int shard) {
         return new Mailbox(shard, Sent.NONE, Received.NONE, Pauses.NONE);

@@ -9,11 +9,7 @@ public interface ShardClients {
     /**
      * Sends a command to a shard, like {@link io.murmuration.GroupClient#ask(Command, Duration)}. Never blocks.
      *
-     * @param shard the shard's number
-     * @param command a command of the shard's machine
      * @param timeout how long to keep trying
-     * @param <R> the type of the reply
-     * @return the reply
      */
     <R> CompletionStage<R> ask(int shard, Command<R> command, Duration timeout);
 }

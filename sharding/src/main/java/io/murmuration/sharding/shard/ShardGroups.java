@@ -20,7 +20,6 @@ public final class ShardGroups {
     /**
      * Wraps the service's state machine.
      *
-     * @param definition the service
      * @param clients delivers the commands that folds send
      */
     public ShardGroups(ShardedGroup<?> definition, ShardClients clients) {
@@ -44,12 +43,7 @@ public final class ShardGroups {
         return shard -> ShardMachine.numbered(first, shard);
     }
 
-    /**
-     * Defines the group of a shard. The machines of all shards share everything but their number.
-     *
-     * @param shard the shard's number
-     * @return the definition
-     */
+    /** Defines the group of a shard. The machines of all shards share everything but their number. */
     public Group<?> group(int shard) {
         return new Group<>(definition.groupName(shard), machines.apply(shard), handlers, definition.delivery());
     }

@@ -18,8 +18,6 @@ import java.util.function.BiFunction;
 /**
  * The folds of a shard. The application's commands and queries pass through unchanged, and the commands that its folds
  * emit become envelopes. It uses no timer or effect key of its own. Replay depends on all of this.
- *
- * @param <S> the type of the application's state
  */
 final class ShardMachine<S> {
     private final ShardedGroup<S> definition;

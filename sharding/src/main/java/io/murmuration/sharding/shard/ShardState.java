@@ -6,8 +6,6 @@ import io.murmuration.machine.spi.StateWrapper;
  * The state of a shard's group.
  *
  * @param mailbox its sequence numbers and pauses
- * @param content the application's state
- * @param <S> the type of the application's state
  */
 public record ShardState<S>(Mailbox mailbox, S content) implements StateWrapper<S> {
     @Override

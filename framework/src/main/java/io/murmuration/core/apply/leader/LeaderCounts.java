@@ -4,7 +4,6 @@ package io.murmuration.core.apply.leader;
  * What a Machine has done while its node led. Entries of other leaders and replayed entries do not count, so the sum
  * over all nodes counts no event twice.
  *
- * @param fired the timers that have fired
  * @param exceptions the commands that were rejected because their fold threw
  * @param attempts the attempts to deliver an effect
  * @param failures the attempts that failed or timed out

@@ -36,7 +36,6 @@ public interface LeaderPort {
      * One attempt to deliver an effect.
      *
      * @param id identifies the attempt within this Machine
-     * @param effect the effect
      * @param number counts this leader's attempts for the effect, from 1
      * @param fill for a relayed effect, its {@code Relayed#senderFill}
      * @param lastError why the previous attempt has failed, as a clause; empty for the first

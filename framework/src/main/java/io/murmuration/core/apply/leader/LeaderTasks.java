@@ -139,7 +139,6 @@ public final class LeaderTasks {
     /**
      * Does what is due. Called after every message of the Machine, and at {@link #wakeAt}.
      *
-     * @param now the monotonic clock
      * @param millis the wall clock, from which Log takes its timestamps
      */
     public void step(long now, long millis) {

@@ -50,7 +50,6 @@ final class ManagedObserver {
      *
      * @param leads whether they run, so that the next entries are this leader's own
      * @param copies whether the state is being copied for dry runs
-     * @param now the monotonic clock
      */
     void step(boolean leads, boolean copies, ManagedView.Delivering delivering, long now) {
         long millis = Math.floorDiv(now, NANOS_PER_MILLI);

@@ -8,18 +8,11 @@ import org.jspecify.annotations.Nullable;
  * Describes a Machine's timers, effects and idempotency keys, for metrics and {@code explain()}. Counters start at 0
  * with each Machine, and include replayed entries.
  *
- * @param version the active machine version
  * @param supportedVersion the version that this node's state machine declares
- * @param featureLevel the applied feature level
- * @param timers the number of pending timers
  * @param overdueMillis how long the earliest timer has been due in the elapsed time that an entry would have now; 0 if
  *     none is due
- * @param fired the timers that have fired
- * @param effects the number of undelivered effects
  * @param effectBytes their approximate size
  * @param oldestEffectMillis the age of the oldest one in elapsed log time; 0 if there is none
- * @param delivering this node's attempts
- * @param keys the number of retained idempotency keys
  * @param keyBytes their approximate size, with replies
  * @param oldestKeyMillis the elapsed log time since the oldest was used; 0 if there is none
  * @param exceptions the commands that were rejected because their fold threw
@@ -105,7 +98,6 @@ public record ManagedView(
     /**
      * The attempts of this node. Only the two counters remain when its leadership ends.
      *
-     * @param running the attempts in progress
      * @param attempts the attempts that were started
      * @param failures the attempts that failed or timed out
      * @param failing the number of effects whose last attempt failed
@@ -122,9 +114,6 @@ public record ManagedView(
      * An effect whose last attempt failed.
      *
      * @param key the name of its key, which is the application's text
-     * @param type its manifest
-     * @param id its id
-     * @param attempts this leader's attempts
      * @param error the last failure, as a clause that may contain the application's text
      */
     public record Failing(String key, String type, UUID id, int attempts, String error) {}

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Decides when the attempts of {@link io.murmuration.machine.spi.Relayed} effects start. Each receiver has the whole
  * concurrency to itself. One that is unavailable gets one probe at a time, however many effects wait for it. Bounded by
  * the backlog's keys. Not thread-safe.
- *
- * @param <E> an effect
  */
 final class Receivers<E> {
     /** A probe is cheap, and its delay is the time that a receiver waits for its effects after it has returned. */

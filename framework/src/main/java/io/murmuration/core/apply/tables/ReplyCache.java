@@ -59,11 +59,7 @@ public final class ReplyCache {
         return size(outcome);
     }
 
-    /**
-     * Evicts all outcomes with lower sequence numbers.
-     *
-     * @return the size of the evicted outcomes
-     */
+    /** Evicts all outcomes with lower sequence numbers. */
     public long forgetBelow(long sequence) {
         long forgotten = 0;
         while (count > 0 && at(0).sequence() < sequence) {

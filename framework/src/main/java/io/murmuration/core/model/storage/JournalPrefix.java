@@ -31,7 +31,6 @@ public final class JournalPrefix {
      * Rejects a record that would leave a gap in the log, which replay could not read. A gap means that an earlier
      * write was lost.
      *
-     * @param record the next record
      * @throws InvariantViolation if entries are missing before it
      */
     public void requireNoHole(StoreRecord record) {
@@ -46,8 +45,6 @@ public final class JournalPrefix {
     /**
      * Processes the next record in journal order.
      *
-     * @param sequence its sequence number in the journal
-     * @param record the record
      * @return the sequence number up to which records may be deleted once this record is durable; 0 for none
      */
     public long next(long sequence, StoreRecord record) {

@@ -15,11 +15,7 @@ import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
 public final class LastBallot {
     private Ballot last;
 
-    /**
-     * Continues after a replay.
-     *
-     * @param recovered the ballot that the replay found
-     */
+    /** Continues after a replay. */
     public LastBallot(Ballot recovered) {
         this.last = recovered;
     }
@@ -27,7 +23,6 @@ public final class LastBallot {
     /**
      * Processes the next record in journal order.
      *
-     * @param record the submitted record
      * @return the record to write: unchanged, except that a base gets the current ballot
      */
     public StoreRecord next(StoreRecord record) {

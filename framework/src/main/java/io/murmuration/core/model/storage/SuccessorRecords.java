@@ -21,7 +21,6 @@ public final class SuccessorRecords {
      * {@return the journal of a node that holds a restored backup}
      *
      * @param point where the group starts
-     * @param self the node, with a new incarnation
      */
     public static List<StoreRecord> restored(RestorePoint point, Peer self) {
         return List.of(new StoreRecord.Prepared(self.incarnation()), new StoreRecord.Restored(point));
@@ -31,8 +30,6 @@ public final class SuccessorRecords {
      * {@return where a recovered group starts}
      *
      * @param survivor the survivor's journal, which must name a group
-     * @param node the survivor's name
-     * @param origin a random number
      * @param start the index and term at which the new log begins
      */
     public static RestorePoint recoveryPoint(Recovered survivor, String node, long origin, EntryId start) {
@@ -45,7 +42,6 @@ public final class SuccessorRecords {
      * Returns the entries that a recovery keeps. That includes those not known to be committed, because they may have
      * been acknowledged.
      *
-     * @param survivor the survivor's journal
      * @param snapshot the last index of its snapshot, or 0 if it has none
      * @return all entries after the snapshot
      */
@@ -60,8 +56,6 @@ public final class SuccessorRecords {
      *
      * @param survivor the survivor's journal, which must name a group
      * @param point where the new group starts
-     * @param self the survivor, with a new incarnation
-     * @param group the new group's id, from {@link RestorePoint#groupId}
      */
     public static List<StoreRecord> recovered(Recovered survivor, RestorePoint point, Peer self, UUID group) {
         Members founded = Members.voting(List.of(self));

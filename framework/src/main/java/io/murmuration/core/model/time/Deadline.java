@@ -14,7 +14,6 @@ public final class Deadline {
      * {@return whether a deadline has been reached}
      *
      * @param at the deadline, or {@link #NEVER}
-     * @param now the monotonic clock
      */
     public static boolean due(long at, long now) {
         return at != NEVER && now - at >= 0;
@@ -36,12 +35,7 @@ public final class Deadline {
         return one - other < 0 ? one : other;
     }
 
-    /**
-     * {@return the deadline after a delay, adjusted so that it never equals {@link #NEVER}}
-     *
-     * @param now the monotonic clock
-     * @param nanos the delay
-     */
+    /** {@return the deadline after a delay, adjusted so that it never equals {@link #NEVER}} */
     public static long after(long now, long nanos) {
         long at = now + nanos;
         return at == NEVER ? at - 1 : at;
@@ -51,7 +45,6 @@ public final class Deadline {
      * {@return whether a deadline passed so long ago that this process must have been paused or overloaded}
      *
      * @param at the deadline, or {@link #NEVER}
-     * @param now the monotonic clock
      * @param slack how late a healthy process may be, in nanoseconds
      */
     public static boolean missed(long at, long now, long slack) {

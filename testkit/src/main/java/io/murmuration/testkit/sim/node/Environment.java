@@ -93,7 +93,6 @@ public interface Environment {
     /** A fold has scheduled a timer or emitted an effect. */
     default void acts() {}
 
-    /** The election settings of a node. */
     default ElectionSettings election(SimNode node, Duration timeout) {
         return ElectionSettings.of(timeout);
     }

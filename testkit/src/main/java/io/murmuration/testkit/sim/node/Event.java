@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param instance the receiver's instance, or {@link #ANY_INSTANCE}
  * @param from the sender's name, or null if there is none
  * @param to the receiver, or null for an event that is not addressed to an actor
- * @param message the message, or a {@link Deed}
  */
 public record Event(
         long at,
@@ -29,7 +28,6 @@ public record Event(
      * An action of the environment.
      *
      * @param what its description in the trace, or empty to omit it
-     * @param act performs it
      */
     public record Deed(String what, Runnable act) {
         @Override

@@ -8,7 +8,6 @@ import io.murmuration.core.apply.MachineSettings;
  * @param gatewayBytesMax the limit on a Gateway's pending commands
  * @param logBytesMax the size of the in-memory log at which the leader reports overload
  * @param tailBytesMax how much of the log before a snapshot is kept for slow followers
- * @param chunkBytes the size of a snapshot chunk
  * @param machine the snapshot threshold, the divergence check interval and the session limits
  */
 public record NodeLimits(

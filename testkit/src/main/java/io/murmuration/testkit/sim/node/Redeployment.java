@@ -8,8 +8,6 @@ import java.util.function.BooleanSupplier;
 /**
  * The codec of one release. All releases in a simulation share their classes, so a value says itself how a release has
  * changed its type.
- *
- * @param release the release's position in {@link SimGroup#releases}
  */
 public record Redeployment(SimCodec shared, int release) implements Codec {
     /** A command whose type differs between releases. */

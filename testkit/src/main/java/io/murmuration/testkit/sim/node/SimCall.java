@@ -61,7 +61,6 @@ public final class SimCall {
         this(number, caller, node, command, null, local, calledAt, timeoutNanos, floor);
     }
 
-    /** Creates an admin request. */
     public SimCall(long number, String node, AdminRequest adminRequest, long calledAt, long timeoutNanos) {
         this(number, (int) number, node, null, adminRequest, false, calledAt, timeoutNanos, 0);
     }

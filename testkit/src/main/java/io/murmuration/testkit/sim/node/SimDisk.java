@@ -41,8 +41,6 @@ public final class SimDisk {
      * A write that is not durable yet.
      *
      * @param owner the actor that sent it
-     * @param sequence the owner's sequence number for the write
-     * @param instance the owner's instance
      * @param end the record count after this write
      */
     record Waiting(StoreMessage.Owner owner, long sequence, long instance, int end) {}

@@ -10,11 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The definition of a simulated group, shared by all its nodes.
  *
  * @param name the group's name, unique on each node
- * @param names the names of the nodes
  * @param initialMembers the initial members, the first of which generates the group id
  * @param releases the releases of the user's state machine, oldest first
  * @param codec encodes commands and replies
- * @param electionTimeout T
  * @param laws the invariants that every state must satisfy
  */
 public record SimGroup(

@@ -12,12 +12,7 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a replica's snapshots, as SnapshotCoder does in production.
- *
- * @param group the id of the replica's group
- * @param founded that group's initial members
- */
+/** Reads a replica's snapshots, as SnapshotCoder does in production. */
 public record SimSnapshotReader(SimNode node, UUID group, Members founded) {
 
     /** Applies the predecessor's entries if this is the first snapshot of a restored or recovered group. */

@@ -2,10 +2,5 @@ package io.murmuration.testkit.sim.node;
 
 import java.util.function.Predicate;
 
-/**
- * A user-defined invariant that every state must satisfy.
- *
- * @param what its description
- * @param holds tests a state
- */
+/** A user-defined invariant that every state must satisfy. */
 public record StateInvariant(String what, Predicate<Object> holds) {}

@@ -44,7 +44,6 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
      * Creates a group without replicas.
      *
      * @param place the group's index in the run
-     * @param load the number of clients
      */
     RunningGroup(
             Simulation simulation,
@@ -71,7 +70,6 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     /** The requested number of clients, and the multiplier for runs with a heavy load. */
     record Crowd(int callers, int times) {}
 
-    /** Adds a replica of the group to the host. */
     void addReplica(SimHost host, SimRandom random) {
         SimNode node = new SimNode(host, place, this, group, random);
         nodes.add(node);

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * What surrounds the state machine in a run.
  *
- * @param workload generates the commands
  * @param keys chooses a command's idempotency key, or is null if no command has one
  * @param handlers the effect handlers, by the type that each accepts
  * @param managed whether it is known to use timers, effects, keys or another feature of the latest level

@@ -15,12 +15,7 @@ final class ScenarioMailboxes {
     private boolean autoFlush = true;
     private boolean autoDelete = true;
 
-    /**
-     * The path from one actor of a node to another.
-     *
-     * @param from the sender
-     * @param to the receiver
-     */
+    /** The path from one actor of a node to another. */
     record Path(ActorKind from, ActorKind to) {
         @Override
         public String toString() {
@@ -33,7 +28,6 @@ final class ScenarioMailboxes {
      *
      * @param path the sender and receiver
      * @param instance the instance of the receiver that it is addressed to
-     * @param message the content
      */
     record Local(Path path, long instance, Object message) {}
 

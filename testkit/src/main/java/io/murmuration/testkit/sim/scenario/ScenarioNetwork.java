@@ -20,14 +20,7 @@ final class ScenarioNetwork {
     private final Set<String> cut = new HashSet<>();
     private final Set<Link> held = new HashSet<>();
 
-    /**
-     * A pending message.
-     *
-     * @param from the sending node
-     * @param to the receiving node
-     * @param actor the receiving actor
-     * @param message the content
-     */
+    /** A pending message. */
     record Envelope(SimNode from, SimNode to, ActorKind actor, Wire message) {}
 
     /**

@@ -61,7 +61,6 @@ public final class Accounts implements Workload {
         this.backlog = random.chance(0.3) ? SMALL_BACKLOG : 100_000;
     }
 
-    /** {@return the service} */
     public ShardedGroup<Ledger> service() {
         return ShardedGroup.of(
                         "bank",
