@@ -57,12 +57,7 @@ public interface GatewayMessage {
      * @param members the current configuration, as far as this node knows
      * @param voter false if this replica is joining, leaving or removed, so that its state may not catch up
      */
-    record MembersAre(Members members, boolean voter) implements GatewayMessage {
-        /** For a voter. */
-        public MembersAre(Members members) {
-            this(members, true);
-        }
-    }
+    record MembersAre(Members members, boolean voter) implements GatewayMessage {}
 
     /**
      * The group is closed on this node: all pending and later requests fail.

@@ -42,11 +42,6 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
             others = List.copyOf(others);
         }
 
-        /** The request of a replica whose journal continues a snapshot that it has lost. */
-        public static Seed of(Recovered journal, Peer self) {
-            return of(journal, self, 0);
-        }
-
         /** The same for a replica that cannot fold the entry at an index, which the snapshot must therefore include. */
         public static Seed of(Recovered journal, Peer self, long unfoldable) {
             return new Seed(

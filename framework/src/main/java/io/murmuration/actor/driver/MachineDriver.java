@@ -40,11 +40,6 @@ public final class MachineDriver implements Port {
 
     private volatile boolean stopped;
 
-    /** Creates a driver that hashes and copies states on its own thread, and has no effect handlers. */
-    public MachineDriver(ReplicaId replica, Machine<?> core, MemoryBudget budget, ReplicaHost host) {
-        this(replica, core, budget, host, Runnable::run, null);
-    }
-
     /** Creates a driver that hashes and copies states on the same executor. */
     public MachineDriver(
             ReplicaId replica,

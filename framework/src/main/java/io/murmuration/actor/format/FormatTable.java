@@ -1,7 +1,6 @@
 package io.murmuration.actor.format;
 
 import java.io.NotSerializableException;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +31,6 @@ public final class FormatTable<B> {
                         "Duplicate format for " + format.type() + " or \"" + format.manifest() + "\".");
             }
         });
-    }
-
-    Collection<Format<? extends B>> all() {
-        return byType.values();
     }
 
     /**

@@ -8,7 +8,6 @@ package io.murmuration.core.apply;
 public final class Diverged extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final String group;
     private final long index;
 
     /**
@@ -17,15 +16,9 @@ public final class Diverged extends RuntimeException {
      * @param index the index at which the divergence was detected
      * @param message the evidence and the remedy, in full sentences
      */
-    Diverged(String group, long index, String message) {
+    Diverged(long index, String message) {
         super(message);
-        this.group = group;
         this.index = index;
-    }
-
-    /** The affected group. */
-    public String group() {
-        return group;
     }
 
     /** The index at which the divergence was detected. It began at or before this index. */

@@ -195,7 +195,7 @@ final class DivergenceDetector {
                         + " iteration order of hash collections. Deploy the fix, then call admin().reseed() on this"
                         + " replica, or run \"murmuration reseed\", to copy another member's state. If the folds are"
                         + " deterministic, check this node's memory and disk.");
-        return new Diverged(group, index, sentence);
+        return new Diverged(index, sentence);
     }
 
     /** Describes the range in which the divergence began. A hash covers only its epoch, which bounds the range. */

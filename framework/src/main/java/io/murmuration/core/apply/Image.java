@@ -48,11 +48,6 @@ public record Image<S>(
         this(last, members, time, shape, chain, sessions, state, ManagedState.EMPTY);
     }
 
-    /** {@return the same image with another instance of the state} */
-    Image<Object> withState(Object copy) {
-        return new Image<>(last, members, time, shape, chain, sessions, copy, managed);
-    }
-
     /**
      * Encodes the image for storage and transfer. May be slow, and may run on any thread.
      *

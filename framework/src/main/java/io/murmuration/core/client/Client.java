@@ -262,15 +262,6 @@ public final class Client {
     }
 
     /**
-     * Updates the configuration. The leader search uses its voters from now on, instead of the initial members.
-     *
-     * @param members the current configuration as this node knows it
-     */
-    public List<Effect> membersAre(Members members, long now) {
-        return membersAre(members, true, now);
-    }
-
-    /**
      * Updates the configuration and this replica's place in it.
      *
      * @param members the current configuration as this node knows it

@@ -16,53 +16,18 @@ public sealed interface Effect {
 
     /** Performs effects, with one method for each kind. */
     interface Port {
-        /**
-         * Sends a message to a node's Log.
-         *
-         * @param send the effect
-         */
         void send(Send send);
 
-        /**
-         * Completes a command with the Machine's reply.
-         *
-         * @param answer the effect
-         */
         void answer(Answer answer);
 
-        /**
-         * Completes an admin request.
-         *
-         * @param settled the effect
-         */
         void settled(Settled settled);
 
-        /**
-         * Fails a command, a read, an admin request or a query.
-         *
-         * @param fail the effect
-         */
         void fail(Fail fail);
 
-        /**
-         * Hands reads to this node's Machine.
-         *
-         * @param query the effect
-         */
         void query(Query query);
 
-        /**
-         * Sends a typed query to another node's Gateway.
-         *
-         * @param send the effect
-         */
         void sendQuery(SendQuery send);
 
-        /**
-         * Completes a typed query with a node's reply.
-         *
-         * @param answer the effect
-         */
         void queryAnswer(QueryAnswer answer);
 
         /**
@@ -72,11 +37,6 @@ public sealed interface Effect {
          */
         void flushSoon(FlushSoon flush);
 
-        /**
-         * Logs an event.
-         *
-         * @param report the effect
-         */
         void report(Report report);
     }
 

@@ -208,109 +208,36 @@ public sealed interface Effect {
 
     /** Performs effects: one method for each. */
     interface Port {
-        /**
-         * Performs {@link Send}.
-         *
-         * @param node the receiver
-         * @param message the message
-         */
         void send(String node, ElectionRpc message);
 
-        /**
-         * Performs {@link Answer}.
-         *
-         * @param node the node of the Gateway that asked
-         * @param message the answer
-         */
         void answer(String node, ClientRpc message);
 
-        /**
-         * Performs {@link Persist}.
-         *
-         * @param sequence the sequence number of the write
-         * @param ballot the term and vote
-         */
         void persist(long sequence, Ballot ballot);
 
-        /**
-         * Performs {@link Fence}.
-         *
-         * @param term the term
-         * @param attempt the sequence number of the fence request
-         */
         void fence(long term, long attempt);
 
-        /**
-         * Performs {@link Lead}.
-         *
-         * @param term the term
-         */
         void lead(long term);
 
-        /**
-         * Performs {@link Follow}.
-         *
-         * @param term the term
-         * @param leader its leader
-         */
         void follow(long term, String leader);
 
-        /**
-         * Performs {@link Resign}.
-         *
-         * @param term the term
-         */
         void resign(long term);
 
-        /**
-         * Performs {@link LeaderIs}.
-         *
-         * @param term the term
-         * @param leader its leader, or null
-         */
         void leaderIs(long term, @Nullable String leader);
 
-        /** Performs {@link AskLogPulse}. */
         void askLogPulse();
 
-        /** Performs {@link AskMachinePulse}. */
         void askMachinePulse();
 
-        /** Performs {@link Drain}. */
         void drain();
 
-        /**
-         * Performs {@link Became}.
-         *
-         * @param role the role
-         * @param term the term
-         * @param why the reason
-         */
         void became(Role role, long term, String why);
 
-        /**
-         * Performs {@link HandOver}.
-         *
-         * @param term the term
-         * @param step the step of the transfer
-         */
         void handOver(long term, HandOverStep step);
 
-        /** Performs {@link Relieved}. */
         void relieved();
 
-        /**
-         * Performs {@link Doze}.
-         *
-         * @param nodes the nodes to watch; empty for none
-         */
         void doze(List<String> nodes);
 
-        /**
-         * Performs {@link Warn}.
-         *
-         * @param what the warning
-         */
         void warn(String what);
     }
 }

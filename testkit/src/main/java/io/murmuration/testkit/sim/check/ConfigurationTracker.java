@@ -30,11 +30,6 @@ public final class ConfigurationTracker {
         initialMembers = members;
     }
 
-    /** The initial members, or none before bootstrap. */
-    Members initialMembers() {
-        return initialMembers;
-    }
-
     void changed(SimNode node, Members members) {
         inForce[node.number()] = members;
     }

@@ -184,10 +184,6 @@ public final class SimDisk {
         return count() - synced;
     }
 
-    boolean isEmpty() {
-        return records.isEmpty();
-    }
-
     /** Whether the fsync in flight includes records of this journal. */
     boolean syncing() {
         return busy;

@@ -59,11 +59,6 @@ final class SimOperators {
         return open;
     }
 
-    /** Returns the number of requests that succeeded. */
-    long settled() {
-        return settled;
-    }
-
     /** Returns the request that ended last, or null. */
     @Nullable
     SimCall last() {

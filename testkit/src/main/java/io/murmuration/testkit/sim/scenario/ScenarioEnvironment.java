@@ -348,10 +348,6 @@ public final class ScenarioEnvironment implements Environment {
 
     // ---- for the commands
 
-    SimGroup group() {
-        return group;
-    }
-
     List<SimNode> nodes() {
         return nodes;
     }

@@ -65,10 +65,6 @@ final class ScenarioMailboxes {
         return null;
     }
 
-    List<Local> all() {
-        return waiting;
-    }
-
     boolean holds(Path path) {
         return held.contains(path);
     }
