@@ -4,6 +4,7 @@ import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.Command;
@@ -40,8 +41,8 @@ final class WatchHistory {
     private final long settingsMax;
     private long bytesMax;
     private final PagedBuffer pages = new PagedBuffer();
-    /** The manifests of commands. An evicted slot keeps its value, because the next one is usually equal. */
-    private @Nullable String[] commands = new String[FIRST_CAPACITY];
+    /** The manifest of a command, or a large command itself. An evicted slot keeps a manifest, which usually recurs. */
+    private @Nullable Object[] commands = new Object[FIRST_CAPACITY];
     /** The manifest of a reply, or the {@link Reply} itself if it has no encoded value. */
     private @Nullable Object[] outcomes = new Object[FIRST_CAPACITY];
 
@@ -89,7 +90,7 @@ final class WatchHistory {
     /** Clears the history, because the state was restored from a snapshot at this index. */
     void restart(long index) {
         pages.clear();
-        commands = new String[FIRST_CAPACITY];
+        commands = new Object[FIRST_CAPACITY];
         outcomes = new Object[FIRST_CAPACITY];
         numbers = new long[NUMBERS * FIRST_CAPACITY];
         head = 0;
@@ -112,7 +113,9 @@ final class WatchHistory {
         int at = slot(count);
         Encoded value = reply instanceof Reply.Replied replied ? replied.value() : NO_VALUE;
         int size = OVERHEAD + command.size() + ReplyLimits.size(reply);
-        put(commands, at, command.manifest());
+        boolean shared = command.bytes().length >= Entry.SHARED_BYTES_MIN;
+        byte[] copied = shared ? NO_VALUE.bytes() : command.bytes();
+        put(commands, at, shared ? command : command.manifest());
         put(outcomes, at, reply instanceof Reply.Replied ? value.manifest() : reply);
         int first = NUMBERS * at;
         numbers[first] = id.index();
@@ -120,9 +123,9 @@ final class WatchHistory {
         numbers[first + 2] = time.millis();
         numbers[first + 3] = time.elapsedMillis();
         numbers[first + 4] = pair(version, size);
-        numbers[first + 5] = pages.add(command.bytes(), value.bytes());
+        numbers[first + 5] = pages.add(copied, value.bytes());
         numbers[first + 6] = pair(command.serializer(), value.serializer());
-        numbers[first + 7] = pair(command.bytes().length, value.bytes().length);
+        numbers[first + 7] = pair(copied.length, value.bytes().length);
         count++;
         bytes += size;
         added += size;
@@ -152,7 +155,7 @@ final class WatchHistory {
 
     /** Changes the capacity, which must exceed the current number of commands. */
     private void resize(int capacity) {
-        @Nullable String[] otherCommands = new String[capacity];
+        @Nullable Object[] otherCommands = new Object[capacity];
         @Nullable Object[] otherOutcomes = new Object[capacity];
         long[] otherNumbers = new long[NUMBERS * capacity];
         int behind = Math.min(count, commands.length - head);
@@ -172,6 +175,9 @@ final class WatchHistory {
     private void drop() {
         oldest = indexAt(0) + 1;
         bytes -= sizeAt(0);
+        if (commands[head] instanceof Encoded) {
+            commands[head] = null;
+        }
         if (outcomes[head] instanceof Reply) {
             outcomes[head] = null;
         }
@@ -204,7 +210,9 @@ final class WatchHistory {
         long serializers = numbers[first + 6];
         long lengths = numbers[first + 7];
         byte[] command = pages.get(numbers[first + 5], 0, ofCommand(lengths));
-        Encoded encoded = new Encoded(ofCommand(serializers), Objects.requireNonNull(commands[at]), command);
+        Object kept = Objects.requireNonNull(commands[at]);
+        Encoded encoded =
+                kept instanceof Encoded shared ? shared : new Encoded(ofCommand(serializers), (String) kept, command);
         Object outcome = Objects.requireNonNull(outcomes[at]);
         return new Changed(
                 meta,

@@ -28,12 +28,14 @@ final class PackedEntries {
     private static final int SMALLEST_BYTES = 4 << 10;
     /** The minimum size of a chunk that is kept for reuse. */
     private static final int SPARE_BYTES = 32 << 10;
-    /** Time, session, serial, lowest, serializer, manifest. */
+    /** Entries that are kept as objects fill no chunk, so it would otherwise never be freed. */
+    private static final int ENTRIES_MAX = 1 << 15;
+    /** Time, session, sequence number, lowest, serializer, manifest. */
     private static final int HEADER_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES;
 
     /** In order; only the first may begin with entries that were dropped. */
     private final ArrayList<Chunk> chunks = new ArrayList<>();
-    /** The few entries that are not commands, by index. */
+    /** The entries that are not commands, or are too large to copy, by index. */
     private final NavigableMap<Long, Entry> others = new TreeMap<>();
 
     /** Chunks kept for reuse. After each drop, their total size is at most that of the remaining entries. */
@@ -170,7 +172,10 @@ final class PackedEntries {
 
     /** Appends an entry, which must have the next index. */
     void add(Entry entry) {
-        Payload.Proposed command = entry.payload() instanceof Payload.Proposed proposed ? proposed : null;
+        Payload.Proposed command = entry.payload() instanceof Payload.Proposed proposed
+                        && proposed.command().bytes().length < Entry.SHARED_BYTES_MIN
+                ? proposed
+                : null;
         int needed = command == null ? 0 : HEADER_BYTES + command.command().bytes().length;
         Chunk chunk = chunkFor(needed);
         if (command == null) {
@@ -295,7 +300,7 @@ final class PackedEntries {
     }
 
     private Chunk chunkFor(int needed) {
-        if (chunks.isEmpty() || newest().content.remaining() < needed) {
+        if (chunks.isEmpty() || newest().content.remaining() < needed || newest().count == ENTRIES_MAX) {
             Chunk spare = spares.poll();
             spareBytes -= spare == null ? 0 : spare.capacity();
             if (spare != null && spare.capacity() >= needed) {

@@ -12,6 +12,9 @@ import java.util.Objects;
  * @param payload its contents
  */
 public record Entry(EntryId id, long timeMillis, Payload payload) {
+    /** From this size on, the log and the history for watchers share the array of a command instead of copying it. */
+    public static final int SHARED_BYTES_MIN = 32 << 10;
+
     /** Rejects null components. */
     public Entry {
         Objects.requireNonNull(id);

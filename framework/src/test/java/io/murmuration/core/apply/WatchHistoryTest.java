@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.machine.Changed;
 import java.util.ArrayList;
@@ -55,6 +56,26 @@ class WatchHistoryTest {
         return history.from(from, Integer.MAX_VALUE, Long.MAX_VALUE).stream()
                 .map(Changed::index)
                 .toList();
+    }
+
+    @Test
+    void keepsLargeCommandsWithoutCopyingThem() {
+        WatchHistory history = of(100_000);
+        Encoded large = command(2, Entry.SHARED_BYTES_MIN);
+        add(history, 1, 10);
+        history.add(new EntryId(2, 1), LogTime.START, large, new Reply.Replied(command(7, 3)));
+        add(history, 3, Entry.SHARED_BYTES_MIN - 1);
+        large.bytes()[0]++;
+
+        List<Changed> read = history.from(1, 3, Long.MAX_VALUE);
+
+        assertThat(read)
+                .<Object>extracting(Changed::command)
+                .containsExactly(
+                        CODEC.decode(command(1, 10)),
+                        CODEC.decode(large),
+                        CODEC.decode(command(3, Entry.SHARED_BYTES_MIN - 1)));
+        assertThat(read.get(1).outcome()).isEqualTo(new Changed.Replied(CODEC.decode(command(7, 3))));
     }
 
     @Test

@@ -60,6 +60,20 @@ class LogTailTest {
     }
 
     @Test
+    void largeCommandsAreKeptWithoutCopyingThem() {
+        PackedEntries packed = new PackedEntries(1);
+        Payload large = new Payload.Proposed(1, 1, 1, new Encoded(1, "m", new byte[Entry.SHARED_BYTES_MIN]));
+        for (long index = 1; index <= 70_000; index++) {
+            packed.add(new Entry(id(index, 1), 0, large));
+        }
+
+        packed.dropTo(69_990);
+
+        assertThat(packed.get(id(69_991, 1)).payload()).isSameAs(large);
+        assertThat(packed.bytes()).isEqualTo(10 * packed.size(70_000));
+    }
+
+    @Test
     void oldEntriesAreStoredEncodedAndReadBackUnchanged() {
         LogTail tail = Logs.tail(EntryId.NONE, List.of());
         List<Entry> all = new ArrayList<>();
