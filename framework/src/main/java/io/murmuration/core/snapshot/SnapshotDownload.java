@@ -6,15 +6,20 @@ import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.time.Deadline;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks one snapshot from its first chunk to its installation. Chunks are accepted in order and only once, so the
- * bytes of two snapshots are never mixed. Not thread-safe.
+ * Tracks one snapshot from its first chunk to its installation. Chunks are added in order and only once, so the bytes
+ * of two snapshots are never mixed. Not thread-safe.
  */
 final class SnapshotDownload {
+    /** The most chunks in flight. With chunks of 1 MiB, they fill a gigabit link with a round trip of 60 ms. */
+    static final int WINDOW_MAX = 8;
     /** What the download is waiting for. */
     enum Phase {
         /** The holder's next chunk. */
@@ -33,12 +38,21 @@ final class SnapshotDownload {
     private Blocks.@Nullable Builder collected;
     private @Nullable Blocks bytes;
     private long received;
+    /** Requested chunks that overtook the next one, by offset. */
+    private final TreeMap<Long, SnapshotChunk> early = new TreeMap<>();
+    /** The size of the holder's chunks, as the last one showed; 0 before the first. */
+    private long chunkBytes;
+    /** The first offset that has not been requested. */
+    private long askedUntil;
+    /** How many chunks may be in flight. It grows by one with each chunk, and is 1 again after a timeout. */
+    private int window = 1;
+
     private Phase phase = Phase.BYTES;
     private long progressAt;
     private long askAgainAt = Deadline.NEVER;
     private long retryNanos;
     private long tellAt = Deadline.NEVER;
-    private int asks;
+    private boolean retried;
     private @Nullable Members members;
     private @Nullable Object image;
 
@@ -85,20 +99,43 @@ final class SnapshotDownload {
         tellAt = again;
     }
 
-    /** Records a chunk request. Each retry doubles the timeout, so that duplicates do not congest a slow link. */
-    void asked(long retryNanosMax, long now) {
-        if (asks++ > 0) {
-            retryNanos = Math.min(2 * retryNanos, retryNanosMax);
-        }
-        askAgainAt = Deadline.after(now, retryNanos);
+    /** Records a timeout. Each doubles the next, so that duplicates do not congest a slow link. */
+    void timedOut(long retryNanosMax) {
+        retryNanos = Math.min(2 * retryNanos, retryNanosMax);
+        retried = true;
+        window = 1;
+        askedUntil = received;
     }
 
-    /** Whether this is the next chunk of this snapshot. */
-    boolean expects(SnapshotChunk chunk) {
-        return phase == Phase.BYTES
+    /** Returns the offsets to request now, and restarts the timeout. */
+    List<Long> ask(long now) {
+        List<Long> offsets = new ArrayList<>();
+        long stride = Math.max(1, chunkBytes);
+        for (; askedUntil < Math.min(held.size(), received + window * stride); askedUntil += stride) {
+            if (!early.containsKey(askedUntil)) {
+                offsets.add(askedUntil);
+            }
+        }
+        askAgainAt = Deadline.after(now, retryNanos);
+        return offsets;
+    }
+
+    /** Keeps a chunk of this snapshot for {@link #takeNext}, unless it is a duplicate or too far ahead. */
+    void offer(SnapshotChunk chunk) {
+        long ahead = chunk.offset() - received;
+        if (phase == Phase.BYTES
                 && held.id().equals(chunk.id())
-                && chunk.offset() == received
-                && chunk.bytes().size() > 0;
+                && chunk.bytes().size() > 0
+                && (ahead == 0 || (ahead > 0 && ahead < WINDOW_MAX * chunkBytes && early.size() < WINDOW_MAX))) {
+            early.putIfAbsent(chunk.offset(), chunk);
+        }
+    }
+
+    /** Removes and returns the chunk at {@link #received}, or null if it has not arrived. */
+    @Nullable
+    SnapshotChunk takeNext() {
+        early.headMap(received).clear();
+        return early.remove(received);
     }
 
     /** Whether the chunk stays within the offered size, and is marked last exactly if it reaches that size. */
@@ -118,10 +155,14 @@ final class SnapshotDownload {
         }
         received += piece.size();
         progressAt = now;
-        if (asks == 1) {
+        if (!retried) {
             retryNanos = Math.max(retryNanosMin, retryNanos - retryNanos / 8);
         }
-        asks = 0;
+        retried = false;
+        window = Math.min(window + 1, WINDOW_MAX);
+        // A holder that was restarted with another chunk size answers the earlier requests at the wrong offsets.
+        askedUntil = piece.size() == chunkBytes ? Math.max(askedUntil, received) : received;
+        chunkBytes = piece.size();
     }
 
     SnapshotsView.IncomingSnapshot view(long now) {

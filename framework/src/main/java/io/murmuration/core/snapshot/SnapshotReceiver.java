@@ -12,8 +12,8 @@ import io.murmuration.core.model.time.Deadline;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Downloads at most one snapshot at a time, chunk by chunk, from the node that holds it. Other offers are ignored while
- * the download makes progress. Timeouts apply to progress, never to the whole download. Not thread-safe.
+ * Downloads at most one snapshot at a time, a window of chunks at a time, from the node that holds it. Other offers are
+ * ignored while the download makes progress. Timeouts apply to progress, never to the whole download. Not thread-safe.
  */
 final class SnapshotReceiver {
     /** After this many T without progress, another snapshot may replace the download. */
@@ -77,19 +77,26 @@ final class SnapshotReceiver {
         ask(download, now);
     }
 
-    /** Handles a chunk. Anything but the next chunk from the holder is late or a duplicate, and is ignored. */
+    /** Handles a chunk. One that is late, a duplicate or not from the holder is ignored. */
     void chunk(Peer from, SnapshotChunk chunk, long now) {
         SnapshotDownload current = download;
-        if (current == null || !from.equals(current.id().holder()) || !current.expects(chunk)) {
+        if (current == null || !from.equals(current.id().holder())) {
             return;
         }
-        if (!current.fits(chunk)) {
-            discardCorrupt(
-                    current,
-                    "its size differs from the offered " + current.held().size() + " bytes");
+        current.offer(chunk);
+        long before = current.received();
+        for (SnapshotChunk next = current.takeNext(); next != null; next = current.takeNext()) {
+            if (!current.fits(next)) {
+                discardCorrupt(
+                        current,
+                        "its size differs from the offered " + current.held().size() + " bytes");
+                return;
+            }
+            current.add(next, settings.timeouts(1), now);
+        }
+        if (current.received() == before) {
             return;
         }
-        current.add(chunk, settings.timeouts(1), now);
         if (!current.complete()) {
             ask(current, now);
         } else if (current.intact()) {
@@ -183,6 +190,7 @@ final class SnapshotReceiver {
         } else if (Deadline.due(abandonAt(current), now)) {
             download = null;
         } else if (Deadline.due(current.askAgainAt(), now)) {
+            current.timedOut(settings.timeouts(RETRY_TIMEOUTS_MAX));
             ask(current, now);
         }
     }
@@ -216,8 +224,9 @@ final class SnapshotReceiver {
     }
 
     private void ask(SnapshotDownload current, long now) {
-        current.asked(settings.timeouts(RETRY_TIMEOUTS_MAX), now);
-        out.emit(new Effect.Send(current.id().holder().node(), new SnapshotPull(current.id(), current.received())));
+        for (long offset : current.ask(now)) {
+            out.emit(new Effect.Send(current.id().holder().node(), new SnapshotPull(current.id(), offset)));
+        }
     }
 
     private void discardCorrupt(SnapshotDownload current, String what) {

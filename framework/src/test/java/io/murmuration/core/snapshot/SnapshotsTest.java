@@ -168,12 +168,12 @@ class SnapshotsTest {
     }
 
     @Test
-    void pullsChunkByChunkThenDecodesThenSavesThenInstalls() {
+    void pullsChunksThenDecodesThenSavesThenInstalls() {
         Held offer = held(N2, 5, TEN);
 
         assertThat(core.fetch(offer, now)).containsExactly(pull(offer, 0));
-        assertThat(core.receive(N2, chunk(offer, 0, 4, TEN), now)).containsExactly(pull(offer, 4));
-        assertThat(core.receive(N2, chunk(offer, 4, 8, TEN), now)).containsExactly(pull(offer, 8));
+        assertThat(core.receive(N2, chunk(offer, 0, 4, TEN), now)).containsExactly(pull(offer, 4), pull(offer, 8));
+        assertThat(core.receive(N2, chunk(offer, 4, 8, TEN), now)).isEmpty();
         List<Effect> arrived = core.receive(N2, chunk(offer, 8, 10, TEN), now);
         assertThat(((Effect.Decode) arrived.get(0)).bytes()).isEqualTo(TEN);
         assertThat(arrived).hasSize(2).contains(new Effect.Send("n2", new SnapshotArrived(offer.id())));
@@ -197,7 +197,35 @@ class SnapshotsTest {
         assertThat(core.receive(N2, chunk(held(N2, 6, TEN), 4, 8, TEN), now)).isEmpty();
         assertThat(core.receive(N2, new SnapshotChunk(offer.id(), 4, Blocks.of(), false), now))
                 .isEmpty();
-        assertThat(core.receive(N2, chunk(offer, 4, 8, TEN), now)).containsExactly(pull(offer, 8));
+        assertThat(core.receive(N2, chunk(offer, 4, 8, TEN), now)).first().isEqualTo(new Effect.Decode(TEN));
+    }
+
+    @Test
+    void doublesItsWindowEachRoundTripUpToEightChunks() {
+        Blocks bytes = Blocks.of(new byte[100]);
+        Held offer = held(N2, 5, bytes);
+        List<Integer> windows = new ArrayList<>();
+
+        for (List<Effect> pulls = core.fetch(offer, now); !(pulls.get(0) instanceof Effect.Decode); ) {
+            windows.add(pulls.size());
+            pulls = pulls.stream()
+                    .map(pull -> ((SnapshotPull) ((Effect.Send) pull).message()).offset())
+                    .flatMap(from -> core.receive(N2, chunk(offer, from, from + 4, bytes), now).stream())
+                    .toList();
+        }
+
+        assertThat(windows).containsExactly(1, 2, 4, 8, 8, 2);
+    }
+
+    @Test
+    void asksAgainAtTheRightOffsetsWhenTheHolderChangesItsChunkSize() {
+        Held offer = held(N2, 5, TEN);
+        core.fetch(offer, now);
+        core.receive(N2, chunk(offer, 0, 4, TEN), now);
+
+        assertThat(core.receive(N2, chunk(offer, 4, 7, TEN), now)).containsExactly(pull(offer, 7));
+        assertThat(core.receive(N2, chunk(offer, 8, 10, TEN), now)).isEmpty();
+        assertThat(core.receive(N2, chunk(offer, 7, 10, TEN), now)).first().isEqualTo(new Effect.Decode(TEN));
     }
 
     @Test
@@ -237,7 +265,8 @@ class SnapshotsTest {
         core.receive(N2, chunk(offer, 0, 4, TEN), now);
 
         assertThat(core.fetch(offer, now + 50 * T)).isEmpty();
-        assertThat(core.receive(N2, chunk(offer, 4, 8, TEN), now + 50 * T)).containsExactly(pull(offer, 8));
+        assertThat(core.receive(N2, chunk(offer, 4, 8, TEN), now + 50 * T)).isEmpty();
+        assertThat(core.wake(core.wakeAt())).containsExactly(pull(offer, 8));
     }
 
     @Test

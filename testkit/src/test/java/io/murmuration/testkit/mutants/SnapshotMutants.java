@@ -84,13 +84,21 @@ final class SnapshotMutants {
                                 "duplicate chunk accepted",
                                 "snapshot transfer",
                                 "a duplicate chunk is accepted as the next one")
-                        .patch(DOWNLOAD, "&& chunk.offset() == received", "")
+                        .patch(
+                                DOWNLOAD,
+                                "early.putIfAbsent(chunk.offset(), chunk); }",
+                                "early.putIfAbsent(chunk.offset(), chunk); }"
+                                        + " if (ahead < 0 && phase == Phase.BYTES) { early.put(received, chunk); }")
                         .caughtByUnitTest(TESTS + "ignoresLateDoubledAndForeignChunks"),
                 Mutant.of(
                                 "duplicate chunk accepted and checksum ignored",
                                 "snapshot transfer",
                                 "a state is decoded from misplaced bytes")
-                        .patch(DOWNLOAD, "&& chunk.offset() == received", "")
+                        .patch(
+                                DOWNLOAD,
+                                "early.putIfAbsent(chunk.offset(), chunk); }",
+                                "early.putIfAbsent(chunk.offset(), chunk); }"
+                                        + " if (ahead < 0 && phase == Phase.BYTES) { early.put(received, chunk); }")
                         .patch(
                                 DOWNLOAD,
                                 "return end <= held.size() && chunk.last() == (end == held.size());",
@@ -105,10 +113,7 @@ final class SnapshotMutants {
                                 "download restarts from offset 0",
                                 "snapshot transfer",
                                 "received chunks are requested repeatedly")
-                        .patch(
-                                RECEIVER,
-                                "new SnapshotPull(current.id(), current.received())",
-                                "new SnapshotPull(current.id(), 0)")
+                        .patch(RECEIVER, "new SnapshotPull(current.id(), offset)", "new SnapshotPull(current.id(), 0)")
                         .from(70)
                         .caughtBy("LIVENESS"),
                 Mutant.of("lost chunk not requested again", "snapshot transfer", "one lost message stalls a download")
