@@ -317,7 +317,7 @@ public final class Client {
         } else if (answer instanceof ClientRpc.Refused refused) {
             commands.refused(from, refused, now, out);
         } else if (answer instanceof ClientRpc.ReadReady ready) {
-            reads.ready(from, ready, out);
+            reads.ready(from, ready, now, out);
         } else if (answer instanceof ClientRpc.ReadRefused refused) {
             reads.refused(refused, now);
         } else if (answer instanceof ClientRpc.Answer answered && queries != null) {

@@ -4,6 +4,7 @@ import io.murmuration.core.client.DeadlineQueue.Alarm;
 import io.murmuration.core.client.IntrusiveList.Link;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.Pipeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadTracker {
     /** The maximum number of pending reads. */
     static final int READS_MAX = 10_000;
-    /** The maximum number of ReadIndex messages in flight. Reads that arrive meanwhile share the next one. */
+    /** The most ReadIndex messages in flight under load. Reads that arrive meanwhile share the next one. */
     static final int ROUNDS_MAX = 2;
     /** A ReadIndex that is unanswered for T divided by this may be lost, and no longer delays the next one. */
     static final int OVERDUE_PARTS = 20;
@@ -47,6 +48,7 @@ final class ReadTracker {
     private long lastHandedOver;
 
     private final TreeMap<Long, Long> retryAtOfRound = new TreeMap<>();
+    private Pipeline rounds = new Pipeline();
     private long nextRound = 1;
     private long turn;
     private boolean running;
@@ -148,7 +150,9 @@ final class ReadTracker {
             return;
         }
         boolean wanted = search.known() ? uncovered() : probing || (running && !unconfirmed.isEmpty());
-        boolean mayAsk = retryAtOfRound.isEmpty() || Deadline.due(overdueAt(), now);
+        boolean mayAsk = retryAtOfRound.isEmpty()
+                || Deadline.due(overdueAt(), now)
+                || (search.known() && rounds.size() > 0 && rounds.admits(now));
         if (!wanted || !mayAsk) {
             return;
         }
@@ -161,6 +165,7 @@ final class ReadTracker {
             }
         }
         retryAtOfRound.put(round, now + replyTimeout());
+        rounds.sent(round, now);
         search.asking();
         out.add(new Effect.Send(search.node(), new ClientRpc.ReadIndex(gatewayId, round)));
     }
@@ -192,18 +197,20 @@ final class ReadTracker {
         if (turn != search.turns()) {
             turn = search.turns();
             retryAtOfRound.clear();
+            rounds = new Pipeline();
         }
     }
 
     // ---- replies
 
     /** Handles a confirmation. Even a late one is valid: its sender was the leader after those reads had arrived. */
-    void ready(String from, ClientRpc.ReadReady ready, List<Effect> out) {
+    void ready(String from, ClientRpc.ReadReady ready, long now, List<Effect> out) {
         if (!ready.gatewayId().equals(gatewayId) || ready.id() >= nextRound) {
             return;
         }
         search.answeredBy(from);
         retryAtOfRound.headMap(ready.id(), true).clear();
+        rounds.answered(ready.id(), now);
         List<Read> confirmed = new ArrayList<>();
         for (Link<Read> first = unconfirmed.first(); first != null; first = unconfirmed.first()) {
             Read read = first.what;

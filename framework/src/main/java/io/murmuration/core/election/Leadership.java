@@ -7,6 +7,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
+import io.murmuration.core.model.time.Pipeline;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -39,6 +40,7 @@ final class Leadership {
     private final ElectionState state;
     private final ReadIndexQueue reads = new ReadIndexQueue();
     private final TreeMap<Peer, FollowerContact> followers = new TreeMap<>();
+    private final Pipeline rounds = new Pipeline();
     private final Lease lease;
     private final TransferCoordinator transfers;
     private long round;
@@ -106,7 +108,7 @@ final class Leadership {
             }
         }
         state.probeHealth(now);
-        confirmed();
+        confirmed(now);
         transfers.check(now);
     }
 
@@ -131,12 +133,13 @@ final class Leadership {
             asked.add(next);
             state.send(next, new Heartbeat(state.term(), round));
         }
-        confirmed();
+        confirmed(now);
     }
 
     private void begin(long now) {
         round++;
         lease.started(round, now);
+        rounds.sent(round, now);
     }
 
     private List<Peer> quickest() {
@@ -162,16 +165,16 @@ final class Leadership {
                 startRound(now);
             }
         }
-        confirmed();
-        if (!reads.isEmpty() && !roundInFlight()) {
+        confirmed(now);
+        if (reads.await(round + 1) && mayStartRound(now)) {
             startReadRound(now);
         }
     }
 
     /**
      * Queues a read until a round that starts after now is confirmed. That round starts immediately if none is in
-     * flight, and otherwise when the current one is confirmed or T/10 has passed. A valid lease, which is checked after
-     * the read index was taken, confirms the read at once.
+     * flight or the {@link Pipeline} admits it, and otherwise at a later read or reply, or when T/10 has passed. A
+     * valid lease, which is checked after the read index was taken, confirms the read at once.
      */
     void confirm(String gateway, UUID gatewayId, long id, long index, long now) {
         // Wake even under a lease: the group is in use, and the lease should cover the next read too.
@@ -186,7 +189,7 @@ final class Leadership {
             return;
         }
         reads.add(gateway, gatewayId, id, index, round + 1);
-        if (!roundInFlight()) {
+        if (mayStartRound(now)) {
             startReadRound(now);
         }
     }
@@ -333,8 +336,9 @@ final class Leadership {
         }
     }
 
-    private void confirmed() {
+    private void confirmed(long now) {
         long round = confirmedRound();
+        rounds.answered(round, now);
         lease.confirmed(round);
         reads.confirmed(round, state);
     }
@@ -361,8 +365,8 @@ final class Leadership {
         return heard;
     }
 
-    private boolean roundInFlight() {
-        return confirmedRound() < round;
+    private boolean mayStartRound(long now) {
+        return confirmedRound() == round || (rounds.size() > 0 && rounds.admits(now));
     }
 
     /**

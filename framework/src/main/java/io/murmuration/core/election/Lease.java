@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
  * immediately. Log requests no read confirmation before the term's first commit, so that case needs no rule here.
  */
 final class Lease {
-    /** Ample: rounds start one at a time or every T/10, and a leader without replies steps down within 2 T. */
+    /** Ample: a full pipeline, and a round every T/10 until a leader without replies steps down after 2 T. */
     private static final int ROUNDS_MAX = 64;
 
     private record Round(long number, long startedAt) {}

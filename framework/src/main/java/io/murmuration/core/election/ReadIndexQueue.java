@@ -22,6 +22,11 @@ final class ReadIndexQueue {
         return waiting.isEmpty();
     }
 
+    /** Whether a read needs this round, which is the next. */
+    boolean await(long round) {
+        return !waiting.isEmpty() && waiting.getLast().round() == round;
+    }
+
     boolean isFull() {
         return waiting.size() >= WAITING_MAX;
     }

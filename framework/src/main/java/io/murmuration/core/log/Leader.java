@@ -31,7 +31,7 @@ import io.murmuration.core.model.Payload.NoOp;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.time.Deadline;
-import java.util.ArrayDeque;
+import io.murmuration.core.model.time.Pipeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * path. Not thread-safe.
  */
 final class Leader {
-    /** The maximum number of uncommitted batches. Proposals that arrive meanwhile form the next batch. */
+    /** The most uncommitted batches under load. Proposals that arrive meanwhile form the next batch. */
     static final int BATCHES_MAX = 2;
     /** The maximum size of a batch, which fills one message. */
     static final long BATCH_BYTES = Replication.MESSAGE_BYTES;
@@ -68,7 +68,7 @@ final class Leader {
     private final Epoch epoch;
     private final long term;
     private final long noOp;
-    private final ArrayDeque<Long> batches = new ArrayDeque<>();
+    private final Pipeline batches = new Pipeline();
     /** How many entries the last batch of proposals had; 0 if it was full. */
     private int lastSize;
 
@@ -153,7 +153,7 @@ final class Leader {
         }
         beforeFirstCommand &= message.proposals().isEmpty();
         proposals.add(state, node, message, at.millis());
-        askForFlush();
+        askForFlush(at.nanos());
     }
 
     /**
@@ -234,7 +234,7 @@ final class Leader {
         }
         if (!accepted.isEmpty()) {
             proposals.add(accepted, at.millis());
-            askForFlush();
+            askForFlush(at.nanos());
         }
     }
 
@@ -244,7 +244,7 @@ final class Leader {
             return;
         }
         proposals.add(node, message, at.millis());
-        askForFlush();
+        askForFlush(at.nanos());
     }
 
     /**
@@ -340,11 +340,11 @@ final class Leader {
     }
 
     /**
-     * Appends queued proposals, up to two uncommitted batches. Appends nothing during a leadership transfer: "the prior
-     * leader stops accepting new client requests" (thesis 3.10).
+     * Appends queued proposals, as far as {@link #mayBegin} allows. Appends nothing during a leadership transfer: "the
+     * prior leader stops accepting new client requests" (thesis 3.10).
      */
     void flush(long now) {
-        while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin()) {
+        while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin(now)) {
             if (!state.settings().capabilities().dryRuns()
                     || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
                 append(takeBatch(Integer.MAX_VALUE), now);
@@ -379,14 +379,14 @@ final class Leader {
     }
 
     /**
-     * While a batch is uncommitted, the next must have at least as many entries. A batch's cost barely depends on its
-     * size, and small batches would keep each other small.
+     * Unless the pipeline admits it, the second uncommitted batch must have at least as many entries. A batch's cost
+     * barely depends on its size, and small batches would keep each other small.
      */
-    private boolean mayBegin() {
+    private boolean mayBegin(long now) {
         if (state.members().deleted()) {
             return false;
         }
-        return batches.isEmpty() || (batches.size() < BATCHES_MAX && proposals.size() >= lastSize);
+        return batches.admits(now) || (batches.size() < BATCHES_MAX && proposals.size() >= lastSize);
     }
 
     /** Handles a follower's reply in this term. */
@@ -503,9 +503,7 @@ final class Leader {
             state.commitTo(commit);
             proposals.committed(commit);
             proposals.settle(state, null);
-            while (!batches.isEmpty() && batches.element() <= commit) {
-                batches.remove();
-            }
+            batches.answered(commit, now);
             if (before < noOp) {
                 state.startup().level(commit);
                 reads.forEach(this::confirm);
@@ -544,7 +542,7 @@ final class Leader {
     private void append(List<Entry> batch, long now) {
         replication.growing(now);
         state.append(batch, now);
-        batches.add(state.tail().lastIndex());
+        batches.sent(state.tail().lastIndex(), now);
         replication.feedAll(now);
         leaveQuiescence();
     }
@@ -559,8 +557,8 @@ final class Leader {
         state.emit(new Effect.ConfirmRead(read.client(), message.gatewayId(), message.id(), state.commit(), term));
     }
 
-    private void askForFlush() {
-        if (mayBegin() && proposals.askForFlush()) {
+    private void askForFlush(long now) {
+        if (mayBegin(now) && proposals.askForFlush()) {
             state.emit(new Effect.FlushSoon());
         }
     }

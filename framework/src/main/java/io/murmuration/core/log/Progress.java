@@ -3,6 +3,8 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.LogRpc.Distrusted;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.Pipeline;
+import io.murmuration.core.model.time.RoundTrips;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,10 @@ final class Progress {
     static final int WINDOW_MESSAGES = 4;
     /** How many bytes of entries may be unanswered while replicating. */
     static final long WINDOW_BYTES = 1L << 20;
+    /** The window of a distant follower: all of the leader's batches, and as many messages with a commit index. */
+    static final int DISTANT_WINDOW_MESSAGES = 2 * Pipeline.DEPTH_MAX;
+    /** It fills a gigabit link with a round trip of 30 ms. */
+    static final long DISTANT_WINDOW_BYTES = 4L << 20;
 
     /** How many unanswered probes are remembered: an answer may take longer than the next probe waits for it. */
     private static final int PROBES_MAX = 16;
@@ -38,6 +44,7 @@ final class Progress {
 
     private final Peer peer;
     private final ArrayDeque<Flight> flights = new ArrayDeque<>();
+    private final RoundTrips trips = new RoundTrips();
     private State state = State.PROBING;
     private long next;
     private long match;
@@ -178,7 +185,10 @@ final class Progress {
     }
 
     boolean windowOpen() {
-        return state == State.REPLICATING && flights.size() < WINDOW_MESSAGES && bytes < WINDOW_BYTES;
+        boolean distant = trips.isDistant();
+        return state == State.REPLICATING
+                && flights.size() < (distant ? DISTANT_WINDOW_MESSAGES : WINDOW_MESSAGES)
+                && bytes < (distant ? DISTANT_WINDOW_BYTES : WINDOW_BYTES);
     }
 
     /** When to send the commit index alone, unless another message carries it first. */
@@ -222,6 +232,9 @@ final class Progress {
         heard(now);
         lacks = false;
         Flight asked = flight(answered);
+        if (asked != null) {
+            trips.add(asked.sentAt(), now);
+        }
         full = asked != null && index <= match && index < asked.last();
         if (index > match) {
             match = index;

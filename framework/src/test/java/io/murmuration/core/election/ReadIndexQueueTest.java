@@ -69,6 +69,19 @@ final class ReadIndexQueueTest {
     }
 
     @Test
+    void eachPipelinedReadWaitsForItsOwnRound() {
+        Rig rig = Rig.leading(THREE);
+        rig.now += Duration.ofMillis(20).toNanos();
+        rig.receives(N2, reply(1, 1));
+
+        assertThat(said(read(rig, 7, 3))).containsExactly(new Heartbeat(1, 2));
+        assertThat(said(read(rig, 8, 4))).containsExactly(new Heartbeat(1, 3));
+
+        assertThat(rig.receives(N2, reply(1, 2))).containsExactly(new Effect.Answer("n3", ready(7, 3)));
+        assertThat(rig.receives(N2, reply(1, 3))).containsExactly(new Effect.Answer("n3", ready(8, 4)));
+    }
+
+    @Test
     void readStartsAHeartbeatRoundAtOnceIfNoneIsInFlight() {
         Rig rig = quiet();
 

@@ -154,5 +154,11 @@ public enum Fault {
      *
      * @since 0.3.0
      */
-    SECOND_PROCESS
+    SECOND_PROCESS,
+    /**
+     * Not a fault: nodes are in three zones, with round trips of up to a twelfth of the election timeout between them.
+     *
+     * @since 0.3.0
+     */
+    DISTANCE
 }

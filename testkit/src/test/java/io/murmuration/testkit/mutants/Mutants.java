@@ -31,6 +31,7 @@ final class Mutants {
         all.addAll(PrefixMutants.recovery());
         all.addAll(SnapshotMutants.keeping());
         all.addAll(SnapshotMutants.pulling());
+        all.addAll(PipelineMutants.pipelining());
         all.addAll(OtherMutants.store());
         all.addAll(OtherMutants.machine());
         all.addAll(ImageMutants.image());

@@ -4,6 +4,7 @@ import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.testkit.sim.Fault;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -79,6 +80,9 @@ public final class FaultProfile {
     /** Most runs take frequent snapshots. Some have little memory for the log, or expire sessions early. */
     public final NodeLimits limits;
 
+    private static final int ZONES = 3;
+
+    private final long[] distances = new long[ZONES];
     private long memoryBytesMax = Long.MAX_VALUE;
 
     /** Admin requests, which are chosen after the other faults. */
@@ -225,6 +229,20 @@ public final class FaultProfile {
         if (random.chance(few ? NAMED : LATER) && allowed.contains(Fault.VERIFY) && (few || !faults.isEmpty())) {
             faults.add(Fault.VERIFY);
         }
+    }
+
+    /** Uses a separate random stream. Each pair of zones has its own delay, so that one follower may be near. */
+    public void drawDistance(Set<Fault> allowed, SimRandom random) {
+        boolean few = allowed.size() <= FEW;
+        if (random.chance(few ? NAMED : LATER) && allowed.contains(Fault.DISTANCE) && (few || !faults.isEmpty())) {
+            faults.add(Fault.DISTANCE);
+            Arrays.setAll(distances, pair -> random.nextLong(timeout / 24));
+        }
+    }
+
+    /** The one-way delay between two nodes, in addition to {@link #hop}. */
+    public long distance(int from, int to) {
+        return from % ZONES == to % ZONES ? 0 : distances[(from + to) % ZONES];
     }
 
     /** Uses a separate random stream. Only for a state machine that emits effects. */

@@ -58,7 +58,7 @@ public final class SimNetwork {
         if (!calm && random.chance(profile.loss)) {
             return LOST;
         }
-        long at = leaves + profile.hop / 2 + random.around(profile.hop);
+        long at = leaves + profile.distance(from, to) + profile.hop / 2 + random.around(profile.hop);
         if (!calm && random.chance(profile.delay)) {
             at += random.around(profile.timeout * 2 / 5);
         }

@@ -97,6 +97,7 @@ public final class Simulation {
         SimRandom upgrading = new SimRandom(~seed + 5);
         profile.drawLater(leadership.others(allowed), upgrading);
         profile.drawMemory(leadership.others(allowed), new SimRandom(~seed + 7));
+        profile.drawDistance(leadership.others(allowed), new SimRandom(~seed + 9));
         this.incidents = new SimRandom(~seed + 6);
         if (!profile.faults.isEmpty() || allowed.size() < Fault.values().length) {
             profile.drawIncident(leadership.others(allowed), groupProfile.count == 1, incidents);
