@@ -44,7 +44,7 @@ final class SnapshotDownload {
     private long chunkBytes;
     /** The first offset that has not been requested. */
     private long askedUntil;
-    /** How many chunks may be in flight. It grows by one with each chunk, and is 1 again after a timeout. */
+    /** How many chunks may be in flight. It grows by one with each prompt chunk, and is otherwise 1 again. */
     private int window = 1;
 
     private Phase phase = Phase.BYTES;
@@ -154,12 +154,14 @@ final class SnapshotDownload {
             checksum.update(array);
         }
         received += piece.size();
+        // On a slow link, a timeout would request a whole window again, and the duplicates would stall the download.
+        window = now - progressAt < retryNanosMin / 4 ? Math.min(window + 1, WINDOW_MAX) : 1;
         progressAt = now;
         if (!retried) {
             retryNanos = Math.max(retryNanosMin, retryNanos - retryNanos / 8);
         }
         retried = false;
-        window = Math.min(window + 1, WINDOW_MAX);
+
         // A holder that was restarted with another chunk size answers the earlier requests at the wrong offsets.
         askedUntil = piece.size() == chunkBytes ? Math.max(askedUntil, received) : received;
         chunkBytes = piece.size();

@@ -218,6 +218,14 @@ class SnapshotsTest {
     }
 
     @Test
+    void pullsOneChunkAtATimeOverASlowLink() {
+        Held offer = held(N2, 5, TEN);
+        core.fetch(offer, now);
+
+        assertThat(core.receive(N2, chunk(offer, 0, 4, TEN), now + T / 4)).containsExactly(pull(offer, 4));
+    }
+
+    @Test
     void asksAgainAtTheRightOffsetsWhenTheHolderChangesItsChunkSize() {
         Held offer = held(N2, 5, TEN);
         core.fetch(offer, now);

@@ -30,7 +30,7 @@ final class PipelineMutants {
                                 "read.firstRound > ready.id()",
                                 "read.firstRound > nextRound")
                         .withFaults("DISTANCE")
-                        .caughtBy("TRUE_READ"),
+                        .caughtBy("REAL_TIME"),
                 Mutant.of("early chunk discarded", "snapshot transfer", "each reordered chunk costs a timeout")
                         .patch("core/snapshot/SnapshotDownload.java", "ahead < WINDOW_MAX * chunkBytes", "ahead < 0")
                         .caughtByUnitTest(

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.testkit.sim.scenario.Registers;
 import java.time.Duration;
+import java.util.EnumSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeds that once failed. A protocol change may shift what they do, so each cause also has a core test. */
 final class RegressionSeedsTest {
-    private static final SimulatedCluster<?> CLUSTER =
-            SimulatedCluster.of(Registers.machine()).withoutEncoding();
+    /** With the faults under which the seeds failed; a further one would give them unrelated runs. */
+    private static final SimulatedCluster<?> CLUSTER = SimulatedCluster.of(Registers.machine())
+            .withoutEncoding()
+            .faults(EnumSet.complementOf(EnumSet.of(Fault.DISTANCE)).toArray(Fault[]::new));
+
     private static final SimulatedCluster<?> SLOW_DISKS = CLUSTER.syncDelay(Duration.ofMillis(400));
 
     @ParameterizedTest

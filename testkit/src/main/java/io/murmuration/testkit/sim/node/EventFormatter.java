@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.election.Election;
+import io.murmuration.core.election.NoLeaderReason;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Entry;
@@ -68,11 +69,12 @@ public final class EventFormatter {
             return node.name() + ": " + why;
         }
         View view = election.view(node.clock().nanos(now));
+        NoLeaderReason noLeader = view.whyNoLeader();
         return node.name() + ": " + view.role().word() + " of term " + view.term() + ", fence " + log.fence()
                 + (log.leading() ? " (Log is leading)" : "") + ", last entry " + log.last() + ", durable "
                 + log.durable() + ", committed " + log.commit() + ", applied "
                 + machine.applied().index()
-                + (view.whyNoLeader() == null ? "" : ", no leader: " + view.whyNoLeader());
+                + (noLeader == null ? "" : ", no leader: " + noLeader.message());
     }
 
     public static String seconds(long nanos) {
