@@ -228,7 +228,7 @@ final class LogMutants {
                                 FOLLOWER,
                                 "acknowledge(new Waiting(from.node(), message.sequence(), verified));",
                                 "acknowledge(new Waiting(from.node(), message.sequence(), tail.lastIndex()));")
-                        .from(190)
+                        .from(557)
                         .caughtBy("COMMITTED_IS_DURABLE", "STATE_MACHINE_SAFETY", "LIVENESS"),
                 Mutant.of(
                                 "truncated entry still durable",

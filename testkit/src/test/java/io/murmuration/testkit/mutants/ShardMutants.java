@@ -80,6 +80,7 @@ final class ShardMutants {
                                 "salted ? gateway.sessionAt(id.index()) : id.index()",
                                 "id.index()")
                         .withShards("RESTORE_FROM_COPY")
+                        .from(449)
                         .caughtBy("SENT_ONCE", "TRUE_ANSWER", "LIVENESS"),
                 Mutant.of("lower session number ignored", "rollback", "a client never renews its session")
                         .patch(
