@@ -96,7 +96,7 @@ record FollowerExplainer(
                         end)
                 : String.format(
                         Locale.ROOT,
-                        "%s is downloading the snapshot at index %,d of %,d and has %s",
+                        "%s is downloading the snapshot at index %,d of %,d and was sent %s",
                         name,
                         served.index(),
                         end,

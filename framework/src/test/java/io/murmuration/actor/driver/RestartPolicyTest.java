@@ -22,10 +22,10 @@ class RestartPolicyTest {
 
     @Test
     void aStateThatDivergedStaysDown() throws ReflectiveOperationException {
-        Constructor<Diverged> diverged = Diverged.class.getDeclaredConstructor(String.class, long.class, String.class);
+        Constructor<Diverged> diverged = Diverged.class.getDeclaredConstructor(long.class, String.class);
         diverged.setAccessible(true); // made by the core alone
 
-        assertThat(RestartPolicy.staysDown(diverged.newInstance("bank", 4_096L, "It has folded otherwise.")))
+        assertThat(RestartPolicy.staysDown(diverged.newInstance(4_096L, "It has folded otherwise.")))
                 .contains("until the process restarts");
     }
 

@@ -316,10 +316,10 @@ class ExplainerTest {
                 .isEqualTo("n3 was offered the snapshot at index 4, but has not started to download it. Check that"
                         + " node's log output for the reason.");
         assertThat(pulls)
-                .isEqualTo("n3 is downloading the snapshot at index 4 of 6 and has 0 of 4,711 bytes (0 %). Wait; if"
-                        + " it takes too long, check the network and its disk.");
+                .isEqualTo("n3 is downloading the snapshot at index 4 of 6 and was sent 0 of 4,711 bytes (0 %). Wait;"
+                        + " if it takes too long, check the network and its disk.");
         assertThat(pullsMore)
-                .startsWith("n3 is downloading the snapshot at index 4 of 6 and has 2,000 of 4,711 bytes (42 %). Wait");
+                .startsWith("n3 is downloading the snapshot at index 4 of 6 and was sent 4,000 of 4,711 bytes (84 %).");
         assertThat(installs)
                 .startsWith("n3 has received all 4,711 bytes of the snapshot at index 4 of 6 and is installing it."
                         + " Wait");
