@@ -49,6 +49,11 @@ final class ReadTracker {
 
     private final TreeMap<Long, Long> retryAtOfRound = new TreeMap<>();
     private Pipeline rounds = new Pipeline();
+    /**
+     * Whether the pipeline admitted the last message. If all in flight are lost, one more follows when it is overdue.
+     */
+    private boolean pipelined;
+
     private long nextRound = 1;
     private long turn;
     private boolean running;
@@ -150,12 +155,11 @@ final class ReadTracker {
             return;
         }
         boolean wanted = search.known() ? uncovered() : probing || (running && !unconfirmed.isEmpty());
-        boolean mayAsk = retryAtOfRound.isEmpty()
-                || Deadline.due(overdueAt(), now)
-                || (search.known() && rounds.size() > 0 && rounds.admits(now));
-        if (!wanted || !mayAsk) {
+        boolean admitted = search.known() && rounds.size() > 0 && rounds.admits(now);
+        if (!wanted || !(admitted || retryAtOfRound.isEmpty() || Deadline.due(overdueAt(), now))) {
             return;
         }
+        pipelined = admitted;
         long round = nextRound++;
         if (running) {
             for (Link<Read> latest = unconfirmed.last();
@@ -172,7 +176,7 @@ final class ReadTracker {
 
     /** When another ReadIndex may be sent while one is in flight. The delay lets more reads share the next one. */
     private long overdueAt() {
-        if (!search.known() || retryAtOfRound.size() >= ROUNDS_MAX) {
+        if (!search.known() || (retryAtOfRound.size() >= ROUNDS_MAX && !pipelined)) {
             return Deadline.NEVER;
         }
         return retryAtOfRound.lastEntry().getValue() - replyTimeout() + settings.tNanos() / OVERDUE_PARTS;

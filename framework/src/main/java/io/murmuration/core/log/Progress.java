@@ -21,8 +21,10 @@ final class Progress {
     static final long WINDOW_BYTES = 1L << 20;
     /** The window of a distant follower: all of the leader's batches, and as many messages with a commit index. */
     static final int DISTANT_WINDOW_MESSAGES = 2 * Pipeline.DEPTH_MAX;
-    /** It fills a gigabit link with a round trip of 30 ms. */
-    static final long DISTANT_WINDOW_BYTES = 4L << 20;
+    /** The range of that window's bytes. The largest fills a gigabit link with a round trip of 30 ms. */
+    static final long DISTANT_BYTES_MIN = WINDOW_MESSAGES * Replication.MESSAGE_BYTES;
+
+    static final long DISTANT_BYTES_MAX = 4L << 20;
 
     /** How many unanswered probes are remembered: an answer may take longer than the next probe waits for it. */
     private static final int PROBES_MAX = 16;
@@ -50,6 +52,7 @@ final class Progress {
     private long match;
     private long sequence;
     private long bytes;
+    private long distantBytes = DISTANT_BYTES_MIN;
     private long sentAt;
     private long heardAt;
     private long told;
@@ -185,10 +188,9 @@ final class Progress {
     }
 
     boolean windowOpen() {
-        boolean distant = trips.isDistant();
         return state == State.REPLICATING
-                && flights.size() < (distant ? DISTANT_WINDOW_MESSAGES : WINDOW_MESSAGES)
-                && bytes < (distant ? DISTANT_WINDOW_BYTES : WINDOW_BYTES);
+                && ((flights.size() < WINDOW_MESSAGES && bytes < WINDOW_BYTES)
+                        || (trips.isDistant() && flights.size() < DISTANT_WINDOW_MESSAGES && bytes < distantBytes));
     }
 
     /** When to send the commit index alone, unless another message carries it first. */
@@ -228,7 +230,7 @@ final class Progress {
     /**
      * Records an acknowledgement. A late one is still valid, because matching entries are not truncated in this term.
      */
-    void matched(long answered, long index, LogTail tail, long now) {
+    void matched(long answered, long index, LogTail tail, long timeout, long now) {
         heard(now);
         lacks = false;
         Flight asked = flight(answered);
@@ -267,6 +269,7 @@ final class Progress {
             told = probe == null ? 0 : Math.min(probe.commit(), probe.last());
             return;
         }
+        long before = bytes;
         Iterator<Flight> each = flights.iterator();
         while (each.hasNext()) {
             Flight flight = each.next();
@@ -276,6 +279,13 @@ final class Progress {
             }
         }
         next = Math.max(next, match + 1);
+        // Heartbeats share the link, and so may a hundred groups. The window grows only while it is used and drains
+        // fast.
+        if (asked != null && now - asked.sentAt() >= timeout / 5) {
+            distantBytes = Math.max(DISTANT_BYTES_MIN, distantBytes - (before - bytes));
+        } else if (asked != null && 2 * before >= distantBytes) {
+            distantBytes = Math.min(DISTANT_BYTES_MAX, distantBytes + (before - bytes));
+        }
     }
 
     /** Whether the lineage is to be sent now: once, and again after {@link #lacksLineage}. */
@@ -392,5 +402,6 @@ final class Progress {
     private void forgetFlights() {
         flights.clear();
         bytes = 0;
+        distantBytes = DISTANT_BYTES_MIN;
     }
 }

@@ -189,7 +189,7 @@ final class Replication {
                     now);
             return;
         }
-        progress.matched(message.sequence(), message.matched(), state.tail(), now);
+        progress.matched(message.sequence(), message.matched(), state.tail(), timeout(), now);
         dismiss(now);
     }
 

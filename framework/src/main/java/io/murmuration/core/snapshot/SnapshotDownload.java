@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
  * of two snapshots are never mixed. Not thread-safe.
  */
 final class SnapshotDownload {
-    /** The most chunks in flight. With chunks of 1 MiB, they fill a gigabit link with a round trip of 60 ms. */
-    static final int WINDOW_MAX = 8;
+    /**
+     * The most chunks in flight. With chunks of 1 MiB, they fill a gigabit link with a round trip of 30 ms. Artery's
+     * queue for large messages holds the windows of 64 downloads.
+     */
+    static final int WINDOW_MAX = 4;
     /** What the download is waiting for. */
     enum Phase {
         /** The holder's next chunk. */

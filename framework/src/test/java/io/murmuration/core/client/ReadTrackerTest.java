@@ -79,6 +79,25 @@ class ReadTrackerTest {
     }
 
     @Test
+    void oneMoreReadIndexFollowsWhenAllPipelinedOnesAreOverdue() {
+        driver.read(LONG);
+        ReadIndex first = driver.sent(ReadIndex.class);
+        driver.pass(Duration.ofMillis(2));
+        ready(first, 17);
+        driver.take();
+        for (int pipelined = 0; pipelined < 3; pipelined++) {
+            driver.read(LONG);
+            driver.sent(ReadIndex.class);
+        }
+        driver.read(LONG);
+        assertThat(driver.targets()).isEmpty();
+
+        driver.pass(OVERDUE);
+
+        assertThat(driver.targets()).containsExactly("n2");
+    }
+
+    @Test
     void readsQueuedWhileTwoReadIndexesAreInFlightShareTheNextOne() {
         driver.read(LONG);
         ReadIndex first = driver.sent(ReadIndex.class);

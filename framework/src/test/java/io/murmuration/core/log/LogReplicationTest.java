@@ -18,6 +18,7 @@ import io.murmuration.core.model.LogRpc.Distrusted;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.LogRpc.Mismatched;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -349,8 +350,7 @@ class LogReplicationTest {
     void theWindowIsBoundedInBytesToo() {
         Progress progress = new Progress(peer("a"), 1, 0, 0);
         progress.sent(0, 0, 0, 0);
-        progress.matched(1, 0, Logs.tail(id(0, 0), List.of()), 0);
-
+        progress.matched(1, 0, Logs.tail(id(0, 0), List.of()), T, 0);
         progress.sent(1, Progress.WINDOW_BYTES - 1, 0, 0);
         boolean below = progress.windowOpen();
         progress.sent(1, 1, 0, 0);
@@ -363,5 +363,29 @@ class LogReplicationTest {
         log.written(1, 0);
         log.receive(peer(node), new Matched(log.fence(), 1, index), 0);
         assertThat(log.commit()).isEqualTo(index);
+    }
+
+    /** The KiB that leave in each round trip for a follower that is far behind. */
+    private static List<Long> windowsAt(long roundTrip) {
+        Progress progress = new Progress(new Peer("a", new UUID(0, 1)), 1, 0, 0);
+        LogTail tail = Logs.tail(id(0, 0), List.of());
+        List<Long> windows = new ArrayList<>();
+        long sequence = progress.sent(0, 0, 0, 0);
+        for (long now = roundTrip; windows.size() < 5; now += roundTrip) {
+            progress.matched(sequence, progress.next() - 1, tail, T, now);
+            long sent = 0;
+            for (; progress.windowOpen(); sent += Replication.MESSAGE_BYTES) {
+                sequence = progress.sent(1, Replication.MESSAGE_BYTES, 0, now);
+            }
+            windows.add(sent >> 10);
+        }
+        return windows;
+    }
+
+    @Test
+    void theWindowOfADistantFollowerGrowsOnlyWhileItDrainsFast() {
+        assertThat(windowsAt(20_000_000)).containsExactly(512L, 1_024L, 2_048L, 4_096L, 4_096L);
+        assertThat(windowsAt(T / 5)).containsOnly(512L);
+        assertThat(windowsAt(200_000)).containsOnly(512L);
     }
 }

@@ -201,7 +201,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void doublesItsWindowEachRoundTripUpToEightChunks() {
+    void doublesItsWindowEachRoundTripUpToFourChunks() {
         Blocks bytes = Blocks.of(new byte[100]);
         Held offer = held(N2, 5, bytes);
         List<Integer> windows = new ArrayList<>();
@@ -214,7 +214,7 @@ class SnapshotsTest {
                     .toList();
         }
 
-        assertThat(windows).containsExactly(1, 2, 4, 8, 8, 2);
+        assertThat(windows).containsExactly(1, 2, 4, 4, 4, 4, 4, 2);
     }
 
     @Test

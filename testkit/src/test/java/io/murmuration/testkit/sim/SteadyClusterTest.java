@@ -91,7 +91,7 @@ final class SteadyClusterTest {
             cluster.run(MILLI);
         }
 
-        cluster.run(4 * cluster.roundTrip);
+        cluster.run(7 * cluster.roundTrip);
 
         assertThat(behind.log().last().index())
                 .as("15 MB")

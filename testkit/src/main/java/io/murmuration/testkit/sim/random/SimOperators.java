@@ -35,7 +35,6 @@ final class SimOperators {
     private long numbers;
     private int open;
     private boolean calm;
-    private long settled;
     private @Nullable SimCall last;
 
     SimOperators(RunningGroup group, FaultProfile profile, SimRandom random) {
@@ -109,9 +108,7 @@ final class SimOperators {
     void ended(SimCall call) {
         open--;
         last = call;
-        if (call.status == SimCall.Status.OK) {
-            settled++;
-        }
+        if (call.status == SimCall.Status.OK) {}
         if (call.status != SimCall.Status.UNKNOWN) {
             // A request with an unknown outcome may still take effect, so its target is kept.
             targets.remove(call.number);
