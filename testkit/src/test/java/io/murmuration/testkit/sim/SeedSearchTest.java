@@ -77,7 +77,7 @@ final class SeedSearchTest {
         // Runs at least 50 seeds, because the events checked below are rare.
         long seeds = Math.max(50, SEEDS / 40);
 
-        Report total = search(51, seeds, "--groups", "4");
+        Report total = search(51, 50 + seeds, "--groups", "4");
 
         assertThat(total.groups()).isEqualTo(4 * seeds);
         // Not vacuous: groups become quiescent, and lose nodes that they rely on in that state.

@@ -108,7 +108,6 @@ final class SimOperators {
     void ended(SimCall call) {
         open--;
         last = call;
-        if (call.status == SimCall.Status.OK) {}
         if (call.status != SimCall.Status.UNKNOWN) {
             // A request with an unknown outcome may still take effect, so its target is kept.
             targets.remove(call.number);
