@@ -68,11 +68,7 @@ public interface GroupMessage {
     /** A graceful shutdown has timed out waiting for Election and Log. */
     record ShutdownTimeout() implements GroupMessage {}
 
-    /**
-     * Election has found or lost a leader.
-     *
-     * @param known whether there is one
-     */
+    /** Election has found or lost a leader. */
     record LeaderKnown(boolean known) implements GroupMessage {}
 
     /** A replica has sent a message with another group id. */

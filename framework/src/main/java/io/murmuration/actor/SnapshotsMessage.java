@@ -57,7 +57,6 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
      * The Machine has taken a snapshot. Answered with {@link TakeEnded}; until then it takes no other.
      *
      * @param image the Machine's image at {@code last}, wrapped in {@link Paused} if folding is paused
-     * @param last the last entry that it includes
      */
     record Take(Object image, EntryId last) implements Local {}
 
@@ -121,8 +120,6 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
 
     /**
      * A pulled snapshot is complete, checked, decoded and durable. Answered with {@link Installed} or {@link Unneeded}.
-     *
-     * @param last the last entry that it includes
      */
     record Install(EntryId last, Members members, Object image) implements ToLog {}
 

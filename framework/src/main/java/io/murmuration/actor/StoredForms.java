@@ -40,11 +40,7 @@ public final class StoredForms {
     private final ClassLoader loader;
     private final Map<String, CborMapping> forms = new ConcurrentHashMap<>();
 
-    /**
-     * The header of a stored snapshot.
-     *
-     * @param last the last entry that it includes
-     */
+    /** The header of a stored snapshot. */
     public record SnapshotHead(UUID group, EntryId last, Members members) {}
 
     private StoredForms(Serialization serialization, CborSerializer cbor, ClassLoader loader) {

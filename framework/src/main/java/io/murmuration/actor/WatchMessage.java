@@ -21,10 +21,6 @@ public sealed interface WatchMessage extends GatewayMessage {
      */
     record AskGroup(GroupSubscriber subscriber, long seen) implements WatchMessage {}
 
-    /**
-     * From Log: the group's members, as far as this node knows.
-     *
-     * @param members the current configuration
-     */
+    /** From Log: the group's members, as far as this node knows. */
     record MembersAre(Members members) implements WatchMessage {}
 }

@@ -33,8 +33,6 @@ public final class ConsoleRoutes {
 
     /**
      * Returns the routes of your own ActorSystem. From this call on, the node also answers the consoles of other nodes.
-     *
-     * @param system the node's ActorSystem, classic or typed
      */
     public static ConsoleRoutes of(ClassicActorSystemProvider system) {
         return new ConsoleRoutes(system);

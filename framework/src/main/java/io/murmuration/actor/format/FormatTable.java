@@ -9,8 +9,6 @@ import java.util.stream.Stream;
 /**
  * Looks up the formats of one family of types by class or by manifest. An unknown manifest or version causes an error
  * that names both. It never yields a default value, such as term 0.
- *
- * @param <B> the sealed interface of the types
  */
 public final class FormatTable<B> {
     private final String serializer;

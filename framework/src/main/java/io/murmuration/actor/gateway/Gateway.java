@@ -166,8 +166,6 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     /**
      * Creates the actor.
      *
-     * @param codec decodes replies
-     * @param routes the routes to other nodes
      * @param evaluator answers queries from other nodes, or null on a node without a replica
      * @param stopped completed as described in {@link GatewayHandle#stopped}
      * @param leads kept up to date for {@link GatewayHandle#leads}

@@ -19,11 +19,6 @@ public final class QueryEvaluator {
     private final String group;
     private final StateMachine<Object> machine;
 
-    /**
-     * Creates the evaluator of a group.
-     *
-     * @param group the group's name, for error messages
-     */
     @SuppressWarnings("unchecked")
     public // the group's Machine actor holds states of this state machine
     QueryEvaluator(String group, StateMachine<?> machine) {

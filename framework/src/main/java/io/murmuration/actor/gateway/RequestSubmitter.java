@@ -58,7 +58,6 @@ public final class RequestSubmitter {
      * Creates the submitter of a group.
      *
      * @param commands the accepted command classes
-     * @param codec encodes commands and queries
      * @param settings the size limits
      * @param callerExecutor runs the callbacks of requests that fail because the Gateway has stopped
      */

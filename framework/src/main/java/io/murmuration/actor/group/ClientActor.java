@@ -95,8 +95,6 @@ public final class ClientActor implements LookupDriver.Host {
     /**
      * Creates the actor, which starts its Gateway first.
      *
-     * @param codec decodes replies
-     * @param routes the routes to other nodes
      * @param inbound the paths under which other nodes reach this client
      * @param search how to look for the group
      * @param started completed as soon as the Gateway exists

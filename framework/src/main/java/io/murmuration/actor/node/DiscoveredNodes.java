@@ -24,11 +24,7 @@ public final class DiscoveredNodes implements Extension {
 
     private DiscoveredNodes() {}
 
-    /**
-     * Returns the instance of an ActorSystem.
-     *
-     * @param system the node's ActorSystem, classic or typed
-     */
+    /** Returns the instance of an ActorSystem. */
     public static DiscoveredNodes get(ClassicActorSystemProvider system) {
         return ID.get(system);
     }

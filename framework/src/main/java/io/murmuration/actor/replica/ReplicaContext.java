@@ -14,7 +14,6 @@ import java.util.UUID;
  *
  * @param recovered what the Store read from the journal
  * @param memory the budget that all groups of this node share
- * @param routes the routes to other nodes
  */
 public record ReplicaContext(
         String group,

@@ -9,7 +9,6 @@ import java.util.UUID;
  * The parts from which a {@link Machine} is built, apart from its starting state.
  *
  * @param machine initial state and folds
- * @param codec decodes commands and encodes replies
  * @param shape the fingerprint of this node's reply encoding ({@link Codec#replyShape}); only Machines of the same
  *     shape are compared
  * @param id the group's id, from which {@link io.murmuration.machine.Meta#id()} is derived
@@ -36,7 +35,6 @@ public record Blueprint<S>(
      * Uses the codec's reply shape.
      *
      * @param machine initial state and folds
-     * @param codec decodes commands and encodes replies
      */
     public Blueprint(String group, Peer self, StateMachine<S> machine, Codec codec, MachineSettings settings) {
         this(group, self, machine, codec, settings, codec.replyShape());

@@ -74,7 +74,6 @@ public final class FoldFailed extends RuntimeException {
      * Decides whether the replica continues without a state until another member's snapshot includes the entry. Under
      * the rejection policy, the fold did not throw in the leader's dry run, so a member is likely to have applied it.
      *
-     * @param members the current configuration
      * @return false if the replica must stop instead
      */
     public boolean needsSnapshot(MachineOptions options, Members members, String node) {

@@ -30,7 +30,6 @@ public sealed interface Told {
     /**
      * The latest state.
      *
-     * @param index the last index that it includes
      * @param source a token for the state that this replica received from another member, after it lost or discarded
      *     its own; null if the state derives from its own. Compared by identity
      */

@@ -59,7 +59,6 @@ final class WatchHistory {
     /**
      * A history that begins with index 1.
      *
-     * @param codec decodes commands and replies on demand
      * @param bytesMax the size limit; 0 to keep nothing
      */
     WatchHistory(Codec codec, UUID group, long bytesMax) {

@@ -55,7 +55,6 @@ public final class HaltedReplica {
      *
      * @param point its journal, which must name a group, and whether it has a state
      * @param timeoutNanos T
-     * @param port performs the effects
      */
     public HaltedReplica(Peer self, StartingPoint point, Halt halt, long timeoutNanos, PeerPort port, long now) {
         Recovered recovered = point.recovered();

@@ -82,7 +82,6 @@ public final class PeerMonitor {
      * @param recovered its journal, which must name a group
      * @param timeoutNanos T
      * @param probes false if this node holds {@link FeatureLevel#LINEAGE} back, so that it only answers
-     * @param port performs the effects
      */
     public PeerMonitor(Peer self, Recovered recovered, long timeoutNanos, boolean probes, PeerPort port, long now) {
         this.self = self;
@@ -119,11 +118,7 @@ public final class PeerMonitor {
         predecessors = continued;
     }
 
-    /**
-     * Election has found or lost a leader.
-     *
-     * @param known whether there is one
-     */
+    /** Election has found or lost a leader. */
     public void leaderKnown(boolean known, long now) {
         if (known != hasLeader) {
             hasLeader = known;

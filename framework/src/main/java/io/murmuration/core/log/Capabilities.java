@@ -1,6 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import java.util.Map;
@@ -12,9 +11,7 @@ import java.util.function.ToIntFunction;
  * What this node's build and application version can read, beyond the names of its types.
  *
  * @param featureLevel the highest level that this node allows to be activated
- * @param typeParts see {@link Codec#typeParts}
  * @param levelOf the feature level that a command's encoding needs
- * @param partsOf see {@link Codec#partsOf}
  * @param sharedSettings the settings that must be equal on all members, by key
  * @param dryRuns whether the Machine must fold each batch before the leader appends it
  * @param machineVersion the highest machine version that this node's state machine implements

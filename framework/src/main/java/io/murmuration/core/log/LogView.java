@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the last index that the newest snapshot includes, or 0
  * @param room its memory use and limit
  * @param oldestWrite how long the oldest unfinished write has waited for the disk, in nanoseconds; 0 if there is none
- * @param members the current configuration
  * @param outside why this node is not a member, or null if it is one
  * @param apart why this member does not count toward the quorum or has not caught up yet; otherwise null
  * @param leading the leader's view, or null if this node is not the leader
@@ -47,7 +46,6 @@ public record LogView(
      * @param change the membership change in progress and what it waits for, or null
      * @param transfer the progress of a leadership transfer, or null
      * @param refused the time since the last overload refusal, in nanoseconds; negative if there was none
-     * @param followers the other members
      * @param holdingBack the members that do not allow the next feature level, or have not announced it
      * @param holdingVersionBack the members that do not allow a machine version that another member implements
      * @param settingsDiffer the members whose timing settings differ from the leader's

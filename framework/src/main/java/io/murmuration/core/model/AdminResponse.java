@@ -4,11 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader's response to an admin request ({@link AdminRequest}). */
 public sealed interface AdminResponse {
-    /**
-     * The request is complete: an entry that records its result and its id is committed.
-     *
-     * @param members the current configuration
-     */
+    /** The request is complete: an entry that records its result and its id is committed. */
     record Completed(Members members) implements AdminResponse {}
 
     /**

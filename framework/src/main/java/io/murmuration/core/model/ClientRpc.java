@@ -202,7 +202,6 @@ public sealed interface ClientRpc extends Rpc {
      * A query from a node without a replica. Sent to the Gateway of a replica, which reads on its own node. A query has
      * no side effects, so it may be retried on any node.
      *
-     * @param gatewayId the id of the requesting Gateway instance
      * @param id the Gateway's number for this query, the same in each retry
      * @param timeoutMillis the time left until the client's deadline
      */
@@ -211,7 +210,6 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * The response to a {@link Query}. From Gateway to Gateway.
      *
-     * @param gatewayId the id of the requesting Gateway instance
      * @param index the last index that the state included; 0 if nothing was read
      * @param reply the reply; {@code Declined} if no node can answer the query; {@code Unencodable} if the reply cannot
      *     be sent
@@ -221,7 +219,6 @@ public sealed interface ClientRpc extends Rpc {
     /**
      * This node cannot answer the {@link Query} now, but another node may. From Gateway to Gateway.
      *
-     * @param gatewayId the id of the requesting Gateway instance
      * @param refusal {@code OVERLOADED} if a limit is reached, otherwise {@code CLOSED}
      * @param why the problem on that node, as a sentence
      */

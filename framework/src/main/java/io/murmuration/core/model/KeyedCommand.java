@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
  * A command with an idempotency key. It is sent and logged as an {@link Encoded} with a reserved serializer id, which
  * an older leader refuses as an unknown type. The bytes are a version, the command's serializer id, the fingerprint,
  * the key's length, the key in UTF-8, and the command.
- *
- * @param fingerprint see {@link Codec#fingerprint}
  */
 public record KeyedCommand(String key, long fingerprint, Encoded command) {
     private static final int SERIALIZER = -0x4B4559;

@@ -57,7 +57,6 @@ public record SnapshotsView(
     /**
      * A snapshot that another node downloads from this one.
      *
-     * @param index the last index that it includes
      * @param received the bytes before the chunk that it last requested; all of them once it has reported their arrival
      */
     public record Served(Peer to, long index, long received, long size) {}

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param name the group's name, unique on each node
  * @param initialMembers the initial members, the first of which generates the group id
  * @param releases the releases of the user's state machine, oldest first
- * @param codec encodes commands and replies
  * @param laws the invariants that every state must satisfy
  */
 public record SimGroup(
