@@ -25,7 +25,7 @@ export class Timeline {
       seen.set(name, new Set(view.events.map(event => JSON.stringify(event))));
       news.push(...view.events
         // Its own report of the new leader follows at once.
-        .filter(event => event.role !== 'leader')
+        .filter(event => event.became !== 'leader')
         .filter(event => !this.#seen.get(name)?.has(JSON.stringify(event)))
         .map(event => ({...event, node: name, at: event.atMillis + skew})));
     }

@@ -104,7 +104,7 @@ final class Documents {
                     .put("kind", event.kind().name().toLowerCase(Locale.ROOT))
                     .put("term", event.term())
                     .put("leader", event.leader())
-                    .put("role", Objects.toString(event.role(), null))
+                    .put("became", Objects.toString(event.role(), null))
                     .put("text", event.text());
         }
         ObjectNode requests = json.putObject("requests")

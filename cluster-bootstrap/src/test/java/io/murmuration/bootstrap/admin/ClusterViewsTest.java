@@ -67,6 +67,8 @@ final class ClusterViewsTest {
             awaitViews(cluster, 0, views -> {
                 assertThat(views).hasSize(2);
                 assertThat(views.at("/1/view/events").findValuesAsText("text")).endsWith("Voters: -N_1, n2.");
+                assertThat(views.at("/0/view/events").findValuesAsText("became"))
+                        .contains("candidate", "leader");
             });
         }
     }
