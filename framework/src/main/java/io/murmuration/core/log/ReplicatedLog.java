@@ -368,6 +368,11 @@ public final class ReplicatedLog {
         return leader != null;
     }
 
+    /** {@return the last index of the newest durable snapshot, or 0} */
+    public long snapshot() {
+        return state.prefix().index();
+    }
+
     /** {@return the last entry before those in memory, or {@link EntryId#NONE}} */
     public EntryId base() {
         return state.tail().base();
