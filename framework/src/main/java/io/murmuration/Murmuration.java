@@ -1,6 +1,7 @@
 package io.murmuration;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.observation.ObservationRegistry;
 import io.murmuration.actor.node.NodeRuntime;
 import io.murmuration.codec.GroupCodec;
 import io.murmuration.core.model.Codec;
@@ -224,6 +225,27 @@ public final class Murmuration implements Extension {
      */
     public MeterBinder metrics() {
         return node.metrics()::bindTo;
+    }
+
+    /**
+     * Observes each command, query and read from now on, on all replicas, clients and sharded services of this node.
+     * With Micrometer Tracing, a call becomes a span below the calling thread's current one. The observations are named
+     * {@code murmuration.call}, and contain no contents of a request, reply or exception.
+     *
+     * @param registry replaces the previous one; {@code ObservationRegistry.NOOP}, the default, observes nothing
+     * @since 0.3.0
+     */
+    public void observeWith(ObservationRegistry registry) {
+        node.observers().use(registry);
+    }
+
+    /**
+     * {@return the registry that was last passed to {@link #observeWith}, or {@code ObservationRegistry.NOOP}}
+     *
+     * @since 0.3.0
+     */
+    public ObservationRegistry observationRegistry() {
+        return node.observers().registry();
     }
 
     /**

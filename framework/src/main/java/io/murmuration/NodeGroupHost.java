@@ -5,6 +5,7 @@ import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.group.RemovalRule;
 import io.murmuration.actor.node.NodeRuntime;
 import io.murmuration.spi.Ancestry;
+import io.murmuration.spi.CallObserver;
 import io.murmuration.spi.GroupHost;
 import java.util.Collection;
 import java.util.List;
@@ -160,6 +161,16 @@ final class NodeGroupHost implements GroupHost {
     @Override
     public @Nullable Replica<?> replica(String group) {
         return replicas.get(group);
+    }
+
+    @Override
+    public @Nullable CallObserver observer() {
+        return node.observers().current();
+    }
+
+    @Override
+    public void excludeFromObservation(String group) {
+        node.observers().exclude(group);
     }
 
     Collection<Replica<?>> replicas() {

@@ -95,4 +95,15 @@ public interface GroupHost {
      * @param nodes the voters of that group
      */
     void supersede(Replica<?> replica, String groupId, String successorId, List<String> nodes);
+
+    /** {@return the node's observer of calls at this moment, or null while they are not observed} */
+    default @Nullable CallObserver observer() {
+        return null;
+    }
+
+    /**
+     * Keeps the replicas and clients of a group that start from now on from observing their calls. Use it if the
+     * application does not call them directly, and report its calls to the {@link #observer}.
+     */
+    default void excludeFromObservation(String group) {}
 }

@@ -6,6 +6,7 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.Query;
+import io.murmuration.spi.CallObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +14,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link GroupClient} on top of a {@link Gateway}. Thread-safe. */
 public sealed class GatewayClient implements GroupClient permits GatewayRemoteClient, GatewayReplica {
@@ -24,11 +27,21 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
     final GroupSettings settings;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final AtomicBoolean probing = new AtomicBoolean();
+    private volatile Supplier<@Nullable CallObserver> observers = () -> null;
 
     public GatewayClient(String group, RequestSubmitter submitter, GroupSettings settings) {
         this.group = group;
         this.submitter = submitter;
         this.settings = settings;
+    }
+
+    public void observeWith(Supplier<@Nullable CallObserver> current) {
+        observers = current;
+    }
+
+    /** Returns null while calls are not observed. They then allocate nothing for it, not even a lambda. */
+    final @Nullable CallObserver observer() {
+        return observers.get();
     }
 
     @Override
@@ -74,7 +87,10 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
 
     @Override
     public <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
-        return submitter.ask(command, timeout);
+        CallObserver observer = observer();
+        return observer == null
+                ? submitter.ask(command, timeout)
+                : observer.observe("ask", group, command, () -> submitter.ask(command, timeout));
     }
 
     @Override
@@ -85,7 +101,10 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
     @Override
     public <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
         Keys.requireValid(key);
-        return submitter.ask(key, command, timeout);
+        CallObserver observer = observer();
+        return observer == null
+                ? submitter.ask(key, command, timeout)
+                : observer.observe("ask", group, command, () -> submitter.ask(key, command, timeout));
     }
 
     @Override
@@ -95,6 +114,14 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
 
     @Override
     public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
+        CallObserver observer = observer();
+        return observer == null
+                ? submitQuery(query, timeout)
+                : observer.observe("query", group, query, () -> submitQuery(query, timeout));
+    }
+
+    /** Runs a query without observing it. */
+    <R> CompletionStage<R> submitQuery(Query<R> query, Duration timeout) {
         return submitter.query(query, timeout);
     }
 

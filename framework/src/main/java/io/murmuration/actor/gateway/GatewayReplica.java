@@ -27,6 +27,7 @@ import io.murmuration.machine.Changed;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.spi.Ancestry;
+import io.murmuration.spi.CallObserver;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -79,7 +80,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     }
 
     @Override
-    public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
+    <R> CompletionStage<R> submitQuery(Query<R> query, Duration timeout) {
         RequestSubmitter.require(query != null, "The query is null; pass a query object.");
         if (!evaluator.takes(query)) {
             return submitter.refuseQuery(new NotAppliedException.Unsupported(evaluator.unknown(query)));
@@ -115,19 +116,26 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     @Override
     public <T> CompletionStage<T> read(Function<? super S, ? extends T> query) {
         RequestSubmitter.require(query != null, "The query is null; pass a function of the state.");
-        return read((state, index) -> query.apply(state), settings.askTimeout(), false);
+        return observedRead((state, index) -> query.apply(state), settings.askTimeout(), false);
     }
 
     @Override
     public <T> CompletionStage<Indexed<T>> readIndexed(Function<? super S, ? extends T> query, Duration timeout) {
         RequestSubmitter.require(query != null, "The query is null; pass a function of the state.");
-        return read((state, index) -> new Indexed<T>(index, query.apply(state)), timeout, false);
+        return observedRead((state, index) -> new Indexed<T>(index, query.apply(state)), timeout, false);
     }
 
     @Override
     public <T> CompletionStage<Indexed<T>> readLocal(Function<? super S, ? extends T> query) {
         RequestSubmitter.require(query != null, "The query is null; pass a function of the state.");
-        return read((state, index) -> new Indexed<T>(index, query.apply(state)), settings.askTimeout(), true);
+        return observedRead((state, index) -> new Indexed<T>(index, query.apply(state)), settings.askTimeout(), true);
+    }
+
+    private <T> CompletionStage<T> observedRead(BiFunction<S, Long, T> query, Duration timeout, boolean local) {
+        CallObserver observer = observer();
+        return observer == null
+                ? read(query, timeout, local)
+                : observer.observe(local ? "read_local" : "read", group, null, () -> read(query, timeout, local));
     }
 
     @SuppressWarnings("unchecked") // the group's Machine actor holds states of this replica's state machine
@@ -160,7 +168,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
 
     @Override
     CompletionStage<Boolean> probe() {
-        return read(state -> true);
+        return read((state, index) -> true, settings.askTimeout(), false);
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.murmuration.actor.group.ClientActor;
 import io.murmuration.actor.group.GroupActor;
 import io.murmuration.actor.group.ReplicaProbe;
 import io.murmuration.actor.group.ReplicaRemoval;
+import io.murmuration.actor.metrics.CallObservers;
 import io.murmuration.actor.metrics.GroupProbe;
 import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.replica.NodeMemoryBudget;
@@ -83,6 +84,7 @@ public final class NodeRuntime {
 
     private final ActorSystem<?> system;
     private final NodeMetrics metrics;
+    private final CallObservers observers = new CallObservers();
     private final ActorRef<NodeActor.Message> actor;
     /** Completed when the ActorSystem has terminated, after which no actor can reply. */
     private final CompletableFuture<?> terminated;
@@ -236,8 +238,8 @@ public final class NodeRuntime {
                 gateway));
         GatewayHandle handle = await(gateway);
         Runnable removeMetrics = addToMetrics(group.name(), false, handle);
-        Replica<S> replica = new GatewayReplica<>(
-                group.name(), handle, group.machine(), codec, settings, CompletionDispatcher.threads(system));
+        Replica<S> replica = observed(new GatewayReplica<>(
+                group.name(), handle, group.machine(), codec, settings, CompletionDispatcher.threads(system)));
         running.put(group.name(), replica);
         unused = stopped.whenComplete((done, failure) -> {
             running.remove(group.name(), replica);
@@ -295,7 +297,7 @@ public final class NodeRuntime {
                 codec,
                 asked,
                 routes -> new ClientActor.Search(contactsOf(settings, routes::nodes), null, members -> {}));
-        return new GatewayClient(group, submitter, settings);
+        return observed(new GatewayClient(group, submitter, settings));
     }
 
     /**
@@ -313,7 +315,17 @@ public final class NodeRuntime {
                 checked(group),
                 group.machine().commands(),
                 routes -> new ClientActor.Search(routes::nodes, first, members::set));
-        return new GatewayRemoteClient(group.name(), submitter, settings, () -> Objects.requireNonNull(members.get()));
+        return observed(new GatewayRemoteClient(
+                group.name(), submitter, settings, () -> Objects.requireNonNull(members.get())));
+    }
+
+    private <C extends GatewayClient> C observed(C client) {
+        client.observeWith(observers.of(client.group()));
+        return client;
+    }
+
+    public CallObservers observers() {
+        return observers;
     }
 
     private RequestSubmitter startClient(

@@ -52,6 +52,7 @@ public final class GroupSlot {
         this.name = name;
         this.contacts = contacts;
         this.blocking = blocking;
+        node.excludeFromObservation(name); // The service observes each call once, whatever it takes to serve it.
         this.routes = new RouteSwitch(name, blocking, () -> node.replica(name), () -> {
             RemoteClient started = node.client(group.get(), contacts);
             client = started;

@@ -16,6 +16,8 @@ import io.murmuration.sharding.routing.GroupSlot;
 import io.murmuration.sharding.shard.DeliveryPause;
 import io.murmuration.sharding.shard.ShardClients;
 import io.murmuration.sharding.shard.ShardGroups;
+import io.murmuration.spi.CallObserver;
+import io.murmuration.spi.GroupHost;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class RoutedService implements ShardedService {
     private final ShardedGroup<?> definition;
     private final Duration askTimeout;
+    private final GroupHost groupHost;
     private final List<GroupSlot> slots;
     private final ShardGroups groups;
     private final CommandEncoder encoder;
@@ -40,6 +43,7 @@ public final class RoutedService implements ShardedService {
 
     private RoutedService(NodeContext context, ShardedGroup<?> definition, boolean host, Consumer<ShardGroups> check) {
         this.definition = definition;
+        this.groupHost = context.groups();
         this.askTimeout = context.settings().askTimeout();
         this.slots = IntStream.range(0, definition.shards())
                 .mapToObj(shard -> new GroupSlot(
@@ -120,7 +124,7 @@ public final class RoutedService implements ShardedService {
 
     @Override
     public <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
-        return route(null, command, timeout);
+        return observedAsk(null, command, timeout);
     }
 
     @Override
@@ -131,7 +135,14 @@ public final class RoutedService implements ShardedService {
     @Override
     public <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
         Keys.requireValid(key);
-        return route(key, command, timeout);
+        return observedAsk(key, command, timeout);
+    }
+
+    private <R> CompletionStage<R> observedAsk(@Nullable String key, Command<R> command, Duration timeout) {
+        CallObserver observer = groupHost.observer();
+        return observer == null
+                ? route(key, command, timeout)
+                : observer.observe("ask", group(), command, () -> route(key, command, timeout));
     }
 
     private <R> CompletionStage<R> route(@Nullable String key, Command<R> command, Duration timeout) {
@@ -161,6 +172,13 @@ public final class RoutedService implements ShardedService {
 
     @Override
     public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
+        CallObserver observer = groupHost.observer();
+        return observer == null
+                ? routeQuery(query, timeout)
+                : observer.observe("query", group(), query, () -> routeQuery(query, timeout));
+    }
+
+    private <R> CompletionStage<R> routeQuery(Query<R> query, Duration timeout) {
         requireValid(query, timeout);
         int shard;
         try {
@@ -178,6 +196,13 @@ public final class RoutedService implements ShardedService {
 
     @Override
     public <R> CompletionStage<ShardReplies<R>> queryAll(Query<R> query, Duration timeout) {
+        CallObserver observer = groupHost.observer();
+        return observer == null
+                ? queryEachShard(query, timeout)
+                : observer.observe("query_all", group(), query, () -> queryEachShard(query, timeout));
+    }
+
+    private <R> CompletionStage<ShardReplies<R>> queryEachShard(Query<R> query, Duration timeout) {
         requireValid(query, timeout);
         List<CompletableFuture<R>> replies = slots.stream()
                 .map(slot -> slot.call(timeout, (client, left) -> client.query(query, left))

@@ -1,0 +1,26 @@
+package io.murmuration.spi;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records an application's calls in the registry of {@link io.murmuration.Murmuration#observeWith}. Thread-safe. Do not
+ * implement it.
+ *
+ * @since 0.3.0
+ */
+public interface CallObserver {
+    /**
+     * Makes a call within an observation, which is a child of the calling thread's current one.
+     *
+     * @param operation the name of the method that the application called
+     * @param group the name of the group or service
+     * @param request the command or query, of which only the class is recorded, or null
+     * @param call makes the call, at once and on this thread
+     * @param <R> the type of the reply
+     * @return a stage with the same result, which completes after the observation has stopped
+     */
+    <R> CompletionStage<R> observe(
+            String operation, String group, @Nullable Object request, Supplier<CompletionStage<R>> call);
+}
