@@ -28,6 +28,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.SpawnProtocol;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * knows what is durable, so it halts the JVM with exit code 3. Thread-safe.
  *
  * <p>With {@code pekko.jvm-shutdown-hooks = off} the node installs no shutdown hook and no exit deadline. The
- * application, for example a Spring context, then finishes its requests and calls {@link #close}.
+ * application, for example a Spring context, then finishes its requests and calls {@link #close}. A node from
+ * {@link #start(Config, Consumer)} also leaves it to the application to end the JVM after a failure.
  *
  * @since 0.1.0
  */
@@ -57,10 +59,14 @@ public final class MurmurationNode implements AutoCloseable {
     private static final long ABANDON_SECONDS = 10;
 
     private final ActorSystem<SpawnProtocol.Command> system;
+    /** Null if a failure ends the JVM. */
+    private final @Nullable Consumer<String> onFailure;
+
     private volatile boolean stopping;
 
-    private MurmurationNode(ActorSystem<SpawnProtocol.Command> system) {
+    private MurmurationNode(ActorSystem<SpawnProtocol.Command> system, @Nullable Consumer<String> onFailure) {
         this.system = system;
+        this.onFailure = onFailure;
     }
 
     /**
@@ -93,6 +99,24 @@ public final class MurmurationNode implements AutoCloseable {
      *     directory or an invalid setting. The message is meant for the operator, and all resources are released.
      */
     public static MurmurationNode start(Config config) {
+        return launch(config, null);
+    }
+
+    /**
+     * Starts a node like {@link #start(Config)}, in a process that belongs to the application. If the journal fails or
+     * the ActorSystem terminates unexpectedly, the node stops for good, and the JVM keeps running.
+     *
+     * @param config the complete configuration, usually with {@code pekko.jvm-shutdown-hooks = off}
+     * @param onFailure receives the reason, which has been logged, and should have the process restarted
+     * @return the running node
+     * @throws NodeStartException as described for {@link #start(Config)}
+     * @since 0.3.0
+     */
+    public static MurmurationNode start(Config config, Consumer<String> onFailure) {
+        return launch(config, Objects.requireNonNull(onFailure, "onFailure"));
+    }
+
+    private static MurmurationNode launch(Config config, @Nullable Consumer<String> onFailure) {
         boolean management;
         Optional<Duration> clientTimeout;
         Config secured;
@@ -112,7 +136,7 @@ public final class MurmurationNode implements AutoCloseable {
         } catch (ConfigException | IllegalArgumentException wrong) {
             throw refused(wrong);
         }
-        MurmurationNode node = new MurmurationNode(create(secured));
+        MurmurationNode node = new MurmurationNode(create(secured), onFailure);
         try {
             NodeMetrics.of(node.system); // Pekko Management would hide the message about an invalid setting.
             node.openStorage(config);
@@ -129,16 +153,16 @@ public final class MurmurationNode implements AutoCloseable {
             node.abandon();
             throw refused(failure);
         }
-        if (node.system.classicSystem().settings().JvmShutdownHooks()) {
+        if (onFailure == null && node.system.classicSystem().settings().JvmShutdownHooks()) {
             ExitDeadline.install();
         }
-        node.exitWhenSystemTerminates();
+        node.failWhenSystemTerminates();
         return node;
     }
 
     /**
      * Returns the ActorSystem, for the application's actors and servers. To terminate it, call {@link #stop}. If it
-     * terminates in any other way, the JVM exits.
+     * terminates in any other way, the node has failed, and by default the JVM exits.
      *
      * @return the running system
      */
@@ -258,6 +282,14 @@ public final class MurmurationNode implements AutoCloseable {
         }
         MurmurationStorage storage = MurmurationStorage.get(system);
         storage.open();
+        Consumer<String> listener = onFailure;
+        if (listener != null) {
+            storage.failed().thenAccept(cause -> {
+                var unused = stop();
+                report(listener, "The journal of this node has failed (" + cause.getMessage() + ")");
+            });
+            return;
+        }
         // No graceful shutdown: a node that no longer knows what is durable must not answer anything.
         storage.failed()
                 .whenComplete((cause, none) -> ExitDeadline.halt(
@@ -268,8 +300,11 @@ public final class MurmurationNode implements AutoCloseable {
                                 JOURNAL_FAILED)));
     }
 
-    /** Exits the JVM if the ActorSystem terminates unexpectedly, as it does when remoting fails permanently. */
-    private void exitWhenSystemTerminates() {
+    /**
+     * Exits the JVM or reports it if the ActorSystem terminates unexpectedly, as it does when remoting fails
+     * permanently.
+     */
+    private void failWhenSystemTerminates() {
         system.getWhenTerminated().whenComplete((done, failure) -> {
             CoordinatedShutdown.Reason reason =
                     CoordinatedShutdown.get(system).getShutdownReason().orElse(null);
@@ -281,10 +316,19 @@ public final class MurmurationNode implements AutoCloseable {
                                     + " on the members.",
                             ClientReaper.TIMEOUT);
                 }
+                if (onFailure != null) {
+                    report(onFailure, "The ActorSystem of this node terminated unexpectedly");
+                    return;
+                }
                 LOG.error("The ActorSystem of this node terminated unexpectedly; exiting with code {}.", FAILED);
                 Runtime.getRuntime().exit(FAILED);
             }
         });
+    }
+
+    private static void report(Consumer<String> listener, String reason) {
+        LOG.error("{}; the node no longer serves. Restart the process.", reason);
+        listener.accept(reason + ".");
     }
 
     /** Terminates the ActorSystem and waits for it, so that a retry finds the ports and the data directory free. */

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,12 +95,47 @@ public final class NodeConfig {
     }
 
     static Config load(Map<String, String> environment, String... options) {
+        return complete(
+                environment,
+                () -> firstStart(environment)
+                        .withFallback(fromOptions(options))
+                        .withFallback(expanded(ConfigFactory.defaultOverrides(), "system properties")));
+    }
+
+    /**
+     * Completes the settings of a framework that reads the command line, system properties and environment itself. They
+     * replace the options, the {@link #variables}, and the system properties under {@code murmuration} and
+     * {@code pekko}. The other sources and the derived settings apply as in {@link #load}.
+     *
+     * @param settings override {@code application.conf}
+     * @return the complete configuration
+     * @throws NodeStartException if a value is missing or invalid; the message gives the remedy
+     * @since 0.3.0
+     */
+    public static Config from(Config settings) {
+        return complete(
+                Map.of(),
+                () -> expanded(settings, "the settings")
+                        .withFallback(ConfigFactory.defaultOverrides()
+                                .withoutPath("murmuration")
+                                .withoutPath("pekko")));
+    }
+
+    /**
+     * {@return the key that each option's environment variable sets, by the variable's name} It omits
+     * {@code MURMURATION_BOOTSTRAP}, whose value is not that of a key.
+     *
+     * @since 0.3.0
+     */
+    public static Map<String, String> variables() {
+        return KEYS.keySet().stream().collect(Collectors.toUnmodifiableMap(NodeConfig::variable, KEYS::get));
+    }
+
+    private static Config complete(Map<String, String> environment, Supplier<Config> overrides) {
         ConfigFactory.invalidateCaches();
         try {
             ClassPathCheck.requireUsable();
-            Config explicit = firstStart(environment)
-                    .withFallback(fromOptions(options))
-                    .withFallback(expanded(ConfigFactory.defaultOverrides(), "system properties"));
+            Config explicit = overrides.get();
             Config variables = fromEnvironment(environment);
             Config own = explicit.withFallback(expanded(ConfigFactory.defaultApplication(), "application.conf"))
                     .withFallback(variables);
