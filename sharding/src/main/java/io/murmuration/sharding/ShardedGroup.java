@@ -199,6 +199,18 @@ public final class ShardedGroup<S> {
     }
 
     /**
+     * Replaces the size, for example by one that a test can run on one node. An existing service keeps its size, and
+     * refuses a node with another.
+     *
+     * @param size the number of shards and the replication factor
+     * @return a copy of this definition with that size
+     * @since 0.3.0
+     */
+    public ShardedGroup<S> withSettings(ShardSettings size) {
+        return new ShardedGroup<>(group, commands, keys, Objects.requireNonNull(size), role);
+    }
+
+    /**
      * Replaces the state machine, for example by an {@linkplain StateMachine#observed observed} one in a test.
      *
      * @param machine a state machine with the same commands, queries and effects
