@@ -3,6 +3,7 @@ package io.murmuration.actor.metrics;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.murmuration.spi.CallObserver;
+import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -81,8 +82,10 @@ final class MicrometerCallObserver implements CallObserver {
             Class<?> type = request instanceof Enum<?> constant
                     ? constant.getDeclaringClass()
                     : request == null ? null : request.getClass();
+            String name = operation + " " + group + (type == null ? "" : " " + type.getSimpleName());
+            // Micrometer Tracing 1.5 would put a hyphen before each capital.
             return observation
-                    .contextualName(operation + " " + group + (type == null ? "" : " " + type.getSimpleName()))
+                    .contextualName(name.toLowerCase(Locale.ROOT))
                     .lowCardinalityKeyValue("operation", operation)
                     .lowCardinalityKeyValue("group", group)
                     .lowCardinalityKeyValue("type", type == null ? "none" : type.getSimpleName())
