@@ -3,7 +3,10 @@ package io.murmuration;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends commands and queries to a group from any node. Every {@link Replica} is a client; a node without a replica gets
@@ -117,4 +120,42 @@ public interface GroupClient {
      * @return the reply; fails as described for {@link #query(Query)}
      */
     <R> CompletionStage<R> query(Query<R> query, Duration timeout);
+
+    /**
+     * Waits until the answer to a query satisfies a condition. The first answer is linearizable, like that of
+     * {@link #query(Query)}, and later ones never go back to an earlier state. The query is evaluated again after
+     * commands, but not after each one, so only an answer that lasts is certain to be seen. Nothing is written to the
+     * log. The wait continues through elections, restarts of a replica and moves of a shard.
+     *
+     * <p>Cancel the returned future to end the wait early. Cancelling a stage that depends on it has no such effect.
+     *
+     * @param query the query; its class must be registered with {@code StateMachine.Builder.answering}
+     * @param condition a fast, pure function of the answer. It runs on this node, when the answer has changed
+     * @param timeout how long to wait; must be positive
+     * @param <R> the type of the answer
+     * @return the first answer that was seen to satisfy the condition; the state may have changed since. Fails with a
+     *     {@link java.util.concurrent.TimeoutException} if there was none, with {@link NotAppliedException.NoLeader} if
+     *     the query was not answered even once, with {@link NotAppliedException.Overloaded} at a limit of
+     *     {@code murmuration.waiters}, with the exception that the condition threw, or like {@link #query(Query)}
+     * @since 0.3.0
+     */
+    default <R> CompletableFuture<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot wait for a query.");
+    }
+
+    /**
+     * Waits like {@link #await}, until the answer to a query differs from an earlier one. To follow an answer, pass the
+     * version of each result to the next call, on this node or another.
+     *
+     * @param query the query
+     * @param version the version of the earlier answer, or null to get the current answer at once
+     * @param timeout how long to wait; must be positive
+     * @param <R> the type of the answer
+     * @return the first answer that was seen to have another version; fails as described for {@link #await}
+     * @since 0.3.0
+     */
+    default <R> CompletableFuture<Versioned<R>> awaitChange(
+            Query<R> query, @Nullable String version, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot wait for a query.");
+    }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of a gateway. */
@@ -151,6 +152,29 @@ public interface GatewayMessage {
      * @param outcome completed with the decoded reply
      */
     record Query(Encoded query, long askedAt, long deadline, PendingResult outcome) implements Asked {}
+
+    /**
+     * A wait for the answer to a query.
+     *
+     * @param condition what the answer must satisfy, or null to wait for another version
+     * @param version the version that the caller has, or null
+     */
+    record Await(
+            Encoded query,
+            @Nullable Predicate<Object> condition,
+            @Nullable String version,
+            long askedAt,
+            long deadline,
+            PendingResult outcome)
+            implements Asked {}
+
+    /** An event of the Gateway's waiters, which must be handled on its thread. */
+    record Task(String name, Runnable action) implements GatewayMessage {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
 
     /** The nodes to which a Gateway without a replica sends requests: the members, as reported by one of them. */
     record AskThese(List<String> nodes) implements GatewayMessage {}

@@ -52,6 +52,9 @@ public final class RequestInbox {
         if (asked instanceof GatewayMessage.Ask ask) {
             return OVERHEAD_BYTES + ask.command().size();
         }
+        if (asked instanceof GatewayMessage.Await await) {
+            return OVERHEAD_BYTES + await.query().size();
+        }
         return OVERHEAD_BYTES
                 + (asked instanceof GatewayMessage.Query query ? query.query().size() : 0);
     }

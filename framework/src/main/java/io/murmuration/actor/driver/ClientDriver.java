@@ -38,12 +38,25 @@ public final class ClientDriver implements Effect.Port {
         void read(Effect.Query reads);
     }
 
+    /** Follows the driver's work, in order to make requests of its own. */
+    public interface Observer {
+        /** Called after {@link ClientDriver#replicaUp}. */
+        void replicaUp();
+
+        /** Called after {@link ClientDriver#receive}. */
+        void received(GatewayMessage message);
+
+        /** Called after each effect. It must not call the core. */
+        void performed(Effect effect);
+    }
+
     private final String group;
     private final String node;
     private final Client core;
     private final Host host;
     private final WakeTimer timer;
     private @Nullable UUID id;
+    private @Nullable Observer observer;
     private boolean replicaUp;
     private Ancestry ancestry = Ancestry.NONE;
 
@@ -55,6 +68,11 @@ public final class ClientDriver implements Effect.Port {
         this.timer = new WakeTimer(host);
     }
 
+    /** Sets the only observer. */
+    public void observeWith(Observer only) {
+        observer = only;
+    }
+
     /** The group's id, or null until it is known. */
     public @Nullable UUID groupId() {
         return id;
@@ -64,6 +82,9 @@ public final class ClientDriver implements Effect.Port {
     public void receive(GatewayMessage message) {
         perform(decide(message, host.nanos()));
         updateTimer();
+        if (observer != null) {
+            observer.received(message);
+        }
     }
 
     /** This node's replica of the group runs from now on. */
@@ -71,6 +92,9 @@ public final class ClientDriver implements Effect.Port {
         replicaUp = true;
         perform(core.up(adopt(groupId), host.nanos()));
         updateTimer();
+        if (observer != null) {
+            observer.replicaUp();
+        }
     }
 
     /** Performs the effects of a request that the gateway has passed to the core itself. */
@@ -78,6 +102,9 @@ public final class ClientDriver implements Effect.Port {
         for (Effect effect : effects) {
             host.beforeEffect(effect);
             effect.to(this);
+            if (observer != null) {
+                observer.performed(effect);
+            }
         }
     }
 
@@ -94,6 +121,9 @@ public final class ClientDriver implements Effect.Port {
         } else if (message instanceof GatewayMessage.Wake) {
             timer.fired();
             return core.wake(now);
+        } else if (message instanceof GatewayMessage.Task m) {
+            m.action().run();
+            return List.of();
         } else if (message instanceof GatewayMessage.LeaderIs m) {
             // The last message of a stopped election may arrive after ReplicaDown, and nothing would correct it.
             return replicaUp ? core.leaderIs(m.term(), m.leader(), now) : List.of();

@@ -23,6 +23,7 @@ import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.status.StatusActor;
 import io.murmuration.actor.transport.ChunkSize;
 import io.murmuration.actor.transport.OutboundRoutes;
+import io.murmuration.actor.wait.WaitDriver;
 import io.murmuration.actor.watch.Subscriptions;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
@@ -87,6 +88,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private final ClientDriver driver;
     private final CompletionDispatcher completions;
     private final GatewayVerifier verifier;
+    private final WaitDriver waits;
     /** Null on a node with a replica. */
     private final @Nullable UsageReporter usage;
 
@@ -161,6 +163,11 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         this.driver = new ClientDriver(group, node, client, this);
         this.verifier =
                 new GatewayVerifier(group, settings, context.getSelf(), timers, routes, completions, driver::groupId);
+        this.waits = new WaitDriver(
+                GatewayWaits.context(context.getSystem(), group, settings, codec, evaluator),
+                client,
+                driver,
+                new GatewayWaits(self, completions, routes, usage, this::readForWaiters));
     }
 
     /**
@@ -223,6 +230,10 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             verifier.start(asked.deadline(), asked.outcome());
             return;
         }
+        if (asked instanceof GatewayMessage.Await await) {
+            waits.start(await);
+            return;
+        }
         if (usage != null) {
             usage.request(asked.deadline());
         }
@@ -268,7 +279,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             RemoteQueryHandler.refuse(node, routes, wire, query, why);
         } else if (client.forwardsQueries()) {
             RemoteQueryHandler.refuse(node, routes, wire, query, NOT_A_VOTER);
-        } else {
+        } else if (!waits.serve(wire, query)) {
             ActorRef<GatewayMessage> self = getContext().getSelf();
             remoteQueries.serve(
                     known,
@@ -483,6 +494,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
                 .forEach(pending -> completions.decided(
                         pending, caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
         verifier.stop(closeReason);
+        waits.close(closeReason);
         completions.tell();
         stopped.complete(closeReason);
         return this;
@@ -591,6 +603,18 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
                 readers.tell();
             }
             getContext().getSelf().tell(done);
+        }));
+    }
+
+    private void readForWaiters(MachineMessage.Read read) {
+        MachineActivity machine = activity;
+        Objects.requireNonNull(replica).machine().tell(new MachineMessage.Read(read.index(), (state, applied) -> {
+            MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
+            try {
+                read.reader().read(state, applied);
+            } finally {
+                machine.begin(interrupted);
+            }
         }));
     }
 

@@ -2,6 +2,7 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
+import io.murmuration.Versioned;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
@@ -14,6 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +125,25 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
     /** Runs a query without observing it. */
     <R> CompletionStage<R> submitQuery(Query<R> query, Duration timeout) {
         return submitter.query(query, timeout);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the condition receives only answers to this query
+    public <R> CompletableFuture<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout) {
+        RequestSubmitter.require(query != null, "The query is null; pass a query object.");
+        RequestSubmitter.require(condition != null, "The condition is null; pass a predicate of the answer.");
+        return submitWait(query, (Predicate<Object>) condition, null, timeout);
+    }
+
+    @Override
+    public <R> CompletableFuture<Versioned<R>> awaitChange(Query<R> query, @Nullable String version, Duration timeout) {
+        RequestSubmitter.require(query != null, "The query is null; pass a query object.");
+        return submitWait(query, null, version, timeout);
+    }
+
+    <T> CompletableFuture<T> submitWait(
+            Query<?> query, @Nullable Predicate<Object> condition, @Nullable String version, Duration timeout) {
+        return submitter.await(query, condition, version, timeout);
     }
 
     private static ScheduledExecutorService timer() {

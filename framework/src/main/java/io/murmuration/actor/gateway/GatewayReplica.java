@@ -40,9 +40,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,6 +96,14 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
                         call.deadline(),
                         call.outcome(),
                         () -> submitter.forward(query, call)));
+    }
+
+    @Override
+    <T> CompletableFuture<T> submitWait(
+            Query<?> query, @Nullable Predicate<Object> condition, @Nullable String version, Duration timeout) {
+        return evaluator.takes(query)
+                ? super.submitWait(query, condition, version, timeout)
+                : CompletableFuture.failedFuture(new NotAppliedException.Unsupported(evaluator.unknown(query)));
     }
 
     /** The reply belongs to the caller, as it does on any other node, so a mutable one is copied. */

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,6 +184,22 @@ public final class RequestSubmitter {
         return tell(new GatewayMessage.Query(encoded, now, now + nanos, new PendingResult()));
     }
 
+    /** Starts a wait for a condition or, without one, for another version. */
+    <T> CompletableFuture<T> await(
+            Query<?> query, @Nullable Predicate<Object> condition, @Nullable String version, Duration timeout) {
+        long now = System.nanoTime();
+        long nanos = nanos(timeout);
+        Encoded encoded;
+        try {
+            encoded = encode(query);
+        } catch (NotAppliedException unsendable) {
+            return CompletableFuture.failedFuture(unsendable);
+        }
+        return this.<T>tell(
+                        new GatewayMessage.Await(encoded, condition, version, now, now + nanos, new PendingResult()))
+                .toCompletableFuture();
+    }
+
     /** Resubmits a query that this node's replica cannot answer, for another node. Runs application code. */
     void forward(Query<?> query, Call call) {
         try {
@@ -276,7 +293,7 @@ public final class RequestSubmitter {
         return asked.outcome().stage();
     }
 
-    /** Returns null for an admin request, which is not recorded. */
+    /** Returns null for an admin request or a wait, which are not recorded. */
     private @Nullable RequestObserver recorderOf(GatewayMessage.Asked asked) {
         if (asked instanceof GatewayMessage.Ask) {
             return recorder.asks();

@@ -31,6 +31,7 @@ enum Metric {
     REPLICAS_OMITTED("Replicas without series of their own, because of murmuration.metrics.groups-max."),
     CLIENTS("Groups for which this node has a client and no replica."),
     PENDING_COMMANDS("Commands submitted on this node that wait for their outcome."),
+    WAITERS("Waits for the answer to a query on this node, including those that it holds for other nodes."),
     QUEUE_BYTES("Size of the commands or writes that wait in a queue."),
     MAX_FOLLOWER_LAG_ENTRIES("The follower's largest lag in any group that this node leads."),
     MAX_APPLY_LAG_ENTRIES("The most committed entries that any replica on this node has yet to apply."),

@@ -16,6 +16,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -44,6 +45,7 @@ public final class NodeMetrics implements Extension {
     private final Map<String, GroupProbe> probes = new ConcurrentHashMap<>();
     private final Map<MeterRegistry, BoundRegistry> registries = new ConcurrentHashMap<>();
     private final Sampler sampler;
+    private final AtomicInteger waiters = new AtomicInteger();
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, daemon("murmuration-metrics"));
 
@@ -81,6 +83,11 @@ public final class NodeMetrics implements Extension {
 
     public boolean isEnabled() {
         return recorder.enabled;
+    }
+
+    /** {@return the number of this node's waiters, for their owner to update} */
+    public AtomicInteger waiters() {
+        return waiters;
     }
 
     /** Creates the recorder for a replica or client that is being started. */
@@ -170,7 +177,9 @@ public final class NodeMetrics implements Extension {
     private void sample() {
         Throwable failure = null;
         try {
-            Map<GaugeValues.Series, Double> values = sampler.sample().asMap();
+            GaugeValues gauges = sampler.sample();
+            gauges.add(Metric.WAITERS, waiters.get());
+            Map<GaugeValues.Series, Double> values = gauges.asMap();
             for (BoundRegistry registry : registries.values()) {
                 try {
                     registry.show(values);

@@ -19,6 +19,7 @@ import io.murmuration.actor.gateway.GatewayHandle;
 import io.murmuration.actor.gateway.GatewayRemoteClient;
 import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.gateway.LogEncoder;
+import io.murmuration.actor.gateway.NodeWaitBudget;
 import io.murmuration.actor.gateway.RequestSubmitter;
 import io.murmuration.actor.group.ClientActor;
 import io.murmuration.actor.group.GroupActor;
@@ -179,6 +180,7 @@ public final class NodeRuntime {
     private Codec checked(Group<?> group) {
         NodeMemoryBudget.of(system);
         BusyGroups.of(system);
+        NodeWaitBudget.of(system);
         StateMachine<?> machine = group.machine().spi().origin();
         Codec known = codecOf(machine);
         if (known != null) {
@@ -288,6 +290,7 @@ public final class NodeRuntime {
     public GroupClient client(String group, Class<?> commands, @Nullable Class<?> queries) {
         GroupSettings settings = clientSettings();
         BusyGroups.of(system); // An invalid setting fails here, not in the Gateway.
+        NodeWaitBudget.of(system);
         List<Class<?>> asked = SealedTypes.members(commands);
         Codec codec =
                 GroupCodec.forClient(system, group, asked, queries == null ? List.of() : SealedTypes.members(queries));

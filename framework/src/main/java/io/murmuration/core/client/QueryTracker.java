@@ -3,6 +3,7 @@ package io.murmuration.core.client;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.WaitQuery;
 import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +55,9 @@ final class QueryTracker {
 
     private long bytes;
 
+    /** The pending long polls. Their sender bounds them, so they do not count toward the limits here. */
+    private int polls;
+
     QueryTracker(ClientSettings settings, UUID gatewayId) {
         this.settings = settings;
         this.gatewayId = gatewayId;
@@ -68,6 +72,8 @@ final class QueryTracker {
 
         final Request request;
         final Encoded query;
+        /** Null for an ordinary query. */
+        final @Nullable Duration hold;
         /** The nodes that it was sent to. */
         final Set<String> asked = new LinkedHashSet<>();
         /** The node that it was last sent to. */
@@ -85,6 +91,8 @@ final class QueryTracker {
         ClientRpc.@Nullable QueryRefused refused;
 
         Asked(Request request, Encoded query) {
+            WaitQuery poll = WaitQuery.of(query);
+            this.hold = poll == null ? null : Duration.ofMillis(poll.holdMillis());
             this.request = request;
             this.query = query;
         }
@@ -93,18 +101,27 @@ final class QueryTracker {
     // ---- requests
 
     void ask(Request request, Encoded query, List<Effect> out) {
-        if (open.size() >= QUERIES_MAX || bytes + query.size() > settings.bytesMax()) {
+        Asked asked = new Asked(request, query);
+        int queries = open.size() - polls;
+        if (asked.hold == null && (queries >= QUERIES_MAX || bytes + query.size() > settings.bytesMax())) {
             Duration after = settings.retryAfter(0);
             String sentence = ErrorMessages.tooManyQueries(
-                    settings.group(), open.size(), QUERIES_MAX, bytes, settings.bytesMax(), after);
+                    settings.group(), queries, QUERIES_MAX, bytes, settings.bytesMax(), after);
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));
             return;
         }
-        Asked asked = new Asked(request, query);
         open.put(request.number(), asked);
         unsent.put(request.number(), asked);
         deadlines.add(asked);
-        bytes += query.size();
+        count(asked, 1);
+    }
+
+    private void count(Asked asked, int sign) {
+        if (asked.hold == null) {
+            bytes += (long) sign * asked.query.size();
+        } else {
+            polls += sign;
+        }
     }
 
     /** Updates the nodes that queries are sent to. */
@@ -143,7 +160,8 @@ final class QueryTracker {
             asked.asked.add(node);
             asked.waiting = true;
             unsent.remove(asked.request.number());
-            schedule(asked, now + ((2 * settings.tNanos()) << Math.min(asked.tries, DOUBLINGS_MAX)));
+            long held = asked.hold == null ? 0 : asked.hold.toNanos();
+            schedule(asked, now + held + ((2 * settings.tNanos()) << Math.min(asked.tries, DOUBLINGS_MAX)));
             retries += Math.min(asked.tries, 1);
             asked.tries++;
             long timeoutMillis = Math.max(1, (asked.request.deadline() - now) / 1_000_000);
@@ -323,6 +341,6 @@ final class QueryTracker {
         unsent.remove(asked.request.number());
         deadlines.remove(asked);
         timers.remove(asked);
-        bytes -= asked.query.size();
+        count(asked, -1);
     }
 }

@@ -253,6 +253,9 @@ final class Leader {
      * stale (§8).
      */
     void readIndex(String node, ReadIndex message, long now) {
+        if (message.id() == ReadIndex.WAITERS) {
+            replication.expectWaiters(node, now);
+        }
         if (state.commit() >= noOp) {
             confirm(new Read(node, message));
             replication.hurryNews(node, now);

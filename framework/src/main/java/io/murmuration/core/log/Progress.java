@@ -75,6 +75,8 @@ final class Progress {
     /** Whether its log was too full for the last entries. It gets only small periodic probes until it has room. */
     private boolean full;
 
+    private final PromptNews promptNews = new PromptNews();
+
     private boolean everHeard;
     private boolean lineageSent;
     /** The highest commit index that it is known to have received. */
@@ -196,6 +198,10 @@ final class Progress {
     /** When to send the commit index alone, unless another message carries it first. */
     long newsAt() {
         return newsAt;
+    }
+
+    PromptNews promptNews() {
+        return promptNews;
     }
 
     void newsAt(long at) {

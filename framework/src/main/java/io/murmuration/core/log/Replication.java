@@ -45,6 +45,8 @@ final class Replication {
     static final long LEAVING_TIMEOUTS = 10;
     /** The delay before a new commit index is sent to an idle follower on which no read waits. */
     static final long NEWS_NANOS = 10_000_000;
+    /** How long a follower counts as having waiters, in T. It says so again about twice as often. */
+    static final long WAITERS_TIMEOUTS = 14;
     /** The range of sequence numbers for each incarnation of a node. No leadership sends this many messages. */
     static final long INCARNATION_SEQUENCES = 1L << 40;
 
@@ -258,6 +260,15 @@ final class Replication {
         }
     }
 
+    /** Sends this node new commit indexes without the usual delay for a while, because callers wait there. */
+    void expectWaiters(String node, long now) {
+        for (Progress progress : followers.values()) {
+            if (progress.peer().node().equals(node)) {
+                progress.promptNews().extend(now + WAITERS_TIMEOUTS * timeout(), now);
+            }
+        }
+    }
+
     private void hurry(Progress progress, long now) {
         feed(progress, now);
         if (progress.newsAt() != Deadline.NEVER) {
@@ -397,6 +408,9 @@ final class Replication {
             return;
         }
         if (progress.told() >= Math.min(state.commit(), progress.next() - 1)) {
+            progress.newsAt(Deadline.NEVER);
+        } else if (progress.windowOpen() && progress.promptNews().take(now)) {
+            send(progress, List.of(), now);
             progress.newsAt(Deadline.NEVER);
         } else if (progress.newsAt() == Deadline.NEVER) {
             progress.newsAt(now + NEWS_NANOS);

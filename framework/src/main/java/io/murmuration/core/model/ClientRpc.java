@@ -176,7 +176,13 @@ public sealed interface ClientRpc extends Rpc {
      *
      * @param id the Gateway's number for the batch of reads that wait for the response
      */
-    record ReadIndex(UUID gatewayId, long id) implements ClientRpc {}
+    record ReadIndex(UUID gatewayId, long id) implements ClientRpc {
+        /**
+         * An id that tells the leader that callers on the sender's node wait for new states. The sender ignores the
+         * response, and an older leader sees an ordinary request.
+         */
+        public static final long WAITERS = 1L << 48;
+    }
 
     /**
      * Returns the read index, after a majority has confirmed the leader in a heartbeat round that started after the

@@ -69,6 +69,12 @@ public final class GroupSlot {
         return routes.submit(timeout, false, request);
     }
 
+    /** Starts a wait like a {@link #call}. A switch repeats it on the new route, and cancelling the result ends it. */
+    public <R> CompletableFuture<R> await(
+            Duration timeout, BiFunction<GroupClient, Duration, CompletionStage<R>> request) {
+        return routes.await(timeout, request);
+    }
+
     /** Makes exactly these nodes the voters, as {@link Membership#set} does. */
     public CompletionStage<MembersView> setMembers(Collection<String> voters, Duration timeout) {
         List<String> nodes = List.copyOf(voters);

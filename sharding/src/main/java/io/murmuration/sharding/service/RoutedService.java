@@ -2,7 +2,9 @@ package io.murmuration.sharding.service;
 
 import io.murmuration.CommandEncoder;
 import io.murmuration.Group;
+import io.murmuration.GroupClient;
 import io.murmuration.NotAppliedException;
+import io.murmuration.Versioned;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.Query;
@@ -25,7 +27,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -187,6 +191,31 @@ public final class RoutedService implements ShardedService {
             return unroutable(query, noKey);
         }
         return slots.get(shard).call(timeout, (client, left) -> client.query(query, left));
+    }
+
+    @Override
+    public <R> CompletableFuture<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout) {
+        if (condition == null) {
+            throw new IllegalArgumentException("The condition is null; pass a predicate of the answer.");
+        }
+        return routeWait(query, timeout, (client, left) -> client.await(query, condition, left));
+    }
+
+    @Override
+    public <R> CompletableFuture<Versioned<R>> awaitChange(Query<R> query, @Nullable String version, Duration timeout) {
+        return routeWait(query, timeout, (client, left) -> client.awaitChange(query, version, left));
+    }
+
+    private <T> CompletableFuture<T> routeWait(
+            Query<?> query, Duration timeout, BiFunction<GroupClient, Duration, CompletionStage<T>> wait) {
+        requireValid(query, timeout);
+        int shard;
+        try {
+            shard = definition.shardOf(query);
+        } catch (RuntimeException noKey) {
+            return RoutedService.<T>unroutable(query, noKey).toCompletableFuture();
+        }
+        return slots.get(shard).await(timeout, wait);
     }
 
     @Override

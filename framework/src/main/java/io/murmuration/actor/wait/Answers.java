@@ -1,0 +1,108 @@
+package io.murmuration.actor.wait;
+
+import io.murmuration.NotAppliedException;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.wait.Answer;
+import io.murmuration.core.wait.QueryReader;
+import io.murmuration.machine.Query;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the replies of queries into {@link Answer}s. It runs application code, so never on the Gateway's thread. */
+final class Answers {
+    private static final int VERSION_BYTES = 16;
+
+    /** Limits the text of an exception, which must fit into a message. */
+    private static final int DESCRIPTION_CHARS_MAX = 4_096;
+
+    private final String group;
+    private final Codec codec;
+
+    Answers(String group, Codec codec) {
+        this.group = group;
+        this.codec = codec;
+    }
+
+    QueryReader reader(Encoded query, WaitDriver.Evaluator evaluator) {
+        return new Reader(query, evaluator);
+    }
+
+    /**
+     * Decodes another node's reply.
+     *
+     * @param version null if the member has sent none
+     */
+    Answer received(Encoded encoded, @Nullable String version) {
+        try {
+            Object reply = codec.decode(encoded);
+            return value(reply, encoded, version != null ? version : versionOf(reply, encoded));
+        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError undecodable) {
+            return new Answer.Failed("The reply to a query of group " + group + " cannot be decoded on this node; if"
+                    + " the members run a later version of the application, deploy it here too: "
+                    + describe(undecodable));
+        }
+    }
+
+    /** Returns a reply that its caller may keep and modify. */
+    Object owned(Answer.Value answer) {
+        Object shared = answer.shared();
+        return shared != null ? shared : codec.decode(answer.encoded());
+    }
+
+    private Answer.Value value(Object reply, Encoded encoded, String version) {
+        return new Answer.Value(version, encoded, codec.isShareable(reply) ? reply : null);
+    }
+
+    private String versionOf(Object reply, Encoded encoded) {
+        byte[] hash = new Digest()
+                .text(encoded.manifest())
+                .bytes(codec.canonical(reply, encoded))
+                .finish();
+        return HexFormat.of().formatHex(hash, 0, VERSION_BYTES);
+    }
+
+    private static String describe(Throwable thrown) {
+        String text = thrown.toString();
+        return text.length() <= DESCRIPTION_CHARS_MAX ? text : text.substring(0, DESCRIPTION_CHARS_MAX) + "...";
+    }
+
+    /** Most evaluations repeat the last reply, and {@code equals} finds that out without encoding anything. */
+    private final class Reader implements QueryReader {
+        private final Encoded encodedQuery;
+        private final WaitDriver.Evaluator evaluator;
+        private @Nullable Query<?> query;
+        private Answer.@Nullable Value last;
+
+        /** The value of {@link #last}, which no fold can modify. */
+        private @Nullable Object lastReply;
+
+        Reader(Encoded encodedQuery, WaitDriver.Evaluator evaluator) {
+            this.encodedQuery = encodedQuery;
+            this.evaluator = evaluator;
+        }
+
+        @Override
+        public Answer read(Object state, long index) {
+            try {
+                if (query == null) {
+                    query = (Query<?>) codec.decode(encodedQuery);
+                }
+                Object reply = evaluator.answer(state, index, query);
+                if (last == null || !reply.equals(lastReply)) {
+                    Encoded encoded = codec.encode(reply);
+                    Answer.Value next = value(reply, encoded, versionOf(reply, encoded));
+                    lastReply = owned(next);
+                    last = next;
+                }
+                return last;
+            } catch (NotAppliedException.QueryFailed failed) {
+                return new Answer.Failed(String.valueOf(failed.getMessage()));
+            } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError thrown) {
+                return new Answer.Failed("A waiting query of group " + group + " cannot be decoded by a member, or its"
+                        + " reply cannot be encoded. Fix its types, or deploy members first: " + describe(thrown));
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.murmuration.actor.wait;
+
+import io.murmuration.NotAppliedException;
+import io.murmuration.Versioned;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.core.wait.Answer;
+import io.murmuration.core.wait.Waiter;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call of {@code await} or {@code awaitChange} on this node. Its condition is application code, so it runs on the
+ * callers' threads, for one answer at a time. A condition that is slow skips to the latest answer.
+ */
+final class CallerWaiter extends Waiter {
+    private final WaitDriver driver;
+    private final GatewayMessage.Await call;
+    private final CompletableFuture<Object> result;
+    private final AtomicBoolean left = new AtomicBoolean();
+
+    /** The latest answer, from its arrival until the condition has refused it. */
+    private final AtomicReference<@Nullable Answer> untested = new AtomicReference<>();
+
+    private boolean answered;
+
+    CallerWaiter(WaitDriver driver, GatewayMessage.Await call) {
+        super(call.query(), call.deadline(), call.version() != null, false);
+        this.driver = driver;
+        this.call = call;
+        this.result = call.outcome().stage().toCompletableFuture();
+    }
+
+    /** Leaves when the caller cancels or completes the future. */
+    void followCaller() {
+        var unused = result.whenComplete((value, failure) -> leave());
+    }
+
+    private void leave() {
+        if (!left.getAndSet(true)) {
+            driver.leave(this);
+        }
+    }
+
+    @Override
+    protected void offer(Answer answer, long index) {
+        answered = true;
+        boolean known = answer instanceof Answer.Value && answer.version().equals(call.version());
+        if (!known && untested.getAndSet(answer) == null) {
+            driver.runUserCode(this::testLatest);
+        }
+    }
+
+    private void testLatest() {
+        try {
+            Answer answer;
+            do {
+                answer = untested.get();
+            } while (answer != null && !left.get() && !ends(answer) && !untested.compareAndSet(answer, null));
+        } catch (Throwable thrown) {
+            leave();
+            result.completeExceptionally(thrown);
+            if (thrown instanceof OutOfMemoryError fatal) {
+                throw fatal;
+            }
+        }
+    }
+
+    private boolean ends(Answer answer) {
+        if (answer instanceof Answer.Failed failed) {
+            throw new NotAppliedException.QueryFailed(failed.why());
+        }
+        long began = driver.nanos();
+        Object value = driver.answers().owned((Answer.Value) answer);
+        Predicate<Object> condition = call.condition();
+        if (condition != null && !condition.test(value)) {
+            driver.spent(driver.nanos() - began);
+            return false;
+        }
+        // First, so that a continuation that waits again finds the place free.
+        leave();
+        result.complete(condition != null ? value : new Versioned<>(value, answer.version()));
+        return true;
+    }
+
+    @Override
+    protected void expire() {
+        left.set(true);
+        boolean seen = answered;
+        driver.runUserCode(() -> result.completeExceptionally(seen ? timedOut() : unread()));
+    }
+
+    private Exception timedOut() {
+        return new TimeoutException(String.format(
+                Locale.ROOT,
+                "The answer to a query of group %s was not seen to %s within %,d ms.",
+                driver.group(),
+                call.condition() == null ? "change" : "satisfy the condition",
+                timeoutMillis()));
+    }
+
+    private Exception unread() {
+        return new NotAppliedException.NoLeader(String.format(
+                Locale.ROOT,
+                "No member of group %s answered a waiting query within %,d ms, not even once. Retry, or allow more"
+                        + " time. If this persists, call explain() on the members.",
+                driver.group(),
+                timeoutMillis()));
+    }
+
+    private long timeoutMillis() {
+        return (call.deadline() - call.askedAt()) / 1_000_000;
+    }
+
+    @Override
+    protected void refuse(boolean overloaded, String why) {
+        left.set(true);
+        driver.runUserCode(() -> result.completeExceptionally(
+                overloaded
+                        ? new NotAppliedException.Overloaded(why, driver.retryAfter())
+                        : new NotAppliedException.Closed(why)));
+    }
+}

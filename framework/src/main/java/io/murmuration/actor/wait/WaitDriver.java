@@ -1,0 +1,403 @@
+package io.murmuration.actor.wait;
+
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.ClientDriver;
+import io.murmuration.core.client.Client;
+import io.murmuration.core.client.Effect;
+import io.murmuration.core.client.Failure;
+import io.murmuration.core.client.Request;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.WaitQuery;
+import io.murmuration.core.model.WaitReply;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.wait.Answer;
+import io.murmuration.core.wait.Port;
+import io.murmuration.core.wait.QueryReader;
+import io.murmuration.core.wait.Sweep;
+import io.murmuration.core.wait.WaitSettings;
+import io.murmuration.core.wait.Waiter;
+import io.murmuration.core.wait.Waiters;
+import io.murmuration.machine.Query;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the {@link Waiters} of a Gateway, whose {@link Client} makes their reads and remote queries. Without waiters it
+ * sends nothing and has no timer. Used on the Gateway's thread, except where a method says otherwise.
+ */
+public final class WaitDriver implements Port, ClientDriver.Observer {
+    /** The estimated cost of a poll's messages, on each of the two nodes. */
+    static final long POLL_COST_NANOS = 50_000;
+
+    /** The estimated cost of a waiter's start and end. */
+    private static final long START_COST_NANOS = 10_000;
+
+    /** A sweep ends after this long, so that commands wait no longer for the Machine. */
+    private static final long SWEEP_NANOS = 1_000_000;
+
+    /** The most that one condition is charged, because it may have blocked instead of computing. */
+    private static final long CONDITION_COST_MAX_NANOS = 1_000_000;
+
+    /** Added to the core's numbers, to keep them apart from those of callers' requests. */
+    private static final long FIRST_NUMBER = 1L << 48;
+
+    /** The Gateway. */
+    public interface Host {
+        /** The monotonic clock. Called on any thread. */
+        long nanos();
+
+        /** Sends to the Gateway itself. Called on any thread. */
+        void post(GatewayMessage.Task task);
+
+        /** Sends to the Gateway itself after a delay. The previous such task may be dropped. */
+        void postLater(long delayNanos, GatewayMessage.Task task);
+
+        /** Allows the task of the last {@link #postLater} to be dropped. */
+        void cancelTimer();
+
+        /** Runs application code on the callers' threads. */
+        void runUserCode(Runnable task);
+
+        /** Sends to the Machine; called only while the replica runs. */
+        void toMachine(MachineMessage.Read read);
+
+        /** Sends to another node's Gateway. */
+        void toGateway(String node, Wire wire);
+
+        /** A request with this deadline is about to be sent to another node. */
+        void requesting(long deadline);
+    }
+
+    /** Runs a query's function. */
+    @FunctionalInterface
+    public interface Evaluator {
+        /** Returns the reply, or throws {@code QueryFailed}. */
+        Object answer(Object state, long index, Query<?> query);
+    }
+
+    /**
+     * What a driver needs to know of its group.
+     *
+     * @param evaluator null on a node without a replica
+     * @param replyBytesMax the largest reply that fits into a message
+     */
+    public record Context(
+            String group,
+            String node,
+            Duration electionTimeout,
+            Codec codec,
+            @Nullable Evaluator evaluator,
+            int replyBytesMax,
+            WaitBudget budget) {}
+
+    private final Context context;
+    private final WaitSettings settings;
+    private final Client client;
+    private final ClientDriver requests;
+    private final Host host;
+    private final Answers answers;
+    private final Waiters core;
+    private final AtomicLong costNanos = new AtomicLong();
+    private boolean replicaUp;
+    private boolean closed;
+    private long timerAt = Deadline.NEVER;
+
+    /** The number of the latest {@link #confirm} that has no index yet, or 0. */
+    private long confirming;
+
+    private @Nullable String announcedTo;
+    private long announcedAt;
+
+    /** Creates the driver, as the observer of {@code requests}. */
+    public WaitDriver(Context context, Client client, ClientDriver requests, Host host) {
+        WaitBudget budget = context.budget();
+        this.context = context;
+        this.settings = new WaitSettings(
+                context.group(), context.electionTimeout().toNanos(), budget.waitersMax(), budget.bytesMax());
+        this.client = client;
+        this.requests = requests;
+        this.host = host;
+        this.answers = new Answers(context.group(), context.codec());
+        this.core = new Waiters(settings, this);
+        requests.observeWith(this);
+    }
+
+    // ---- from the Gateway
+
+    /** Starts a caller's wait. */
+    public void start(GatewayMessage.Await call) {
+        CallerWaiter waiter = new CallerWaiter(this, call);
+        if (call.version() != null) {
+            spent(context.evaluator() == null ? POLL_COST_NANOS : START_COST_NANOS);
+        }
+        core.start(waiter, nanos());
+        waiter.followCaller();
+        step();
+    }
+
+    /** Holds another node's query if it is a long poll, and otherwise returns false. */
+    public boolean serve(Wire wire, ClientRpc.Query query) {
+        WaitQuery poll = WaitQuery.of(query.query());
+        if (poll == null) {
+            return false;
+        }
+        long now = nanos();
+        long hold = Math.min(poll.holdMillis() * 1_000_000L, settings.checkNanos());
+        Peer self = new Peer(context.node(), query.gatewayId());
+        core.start(
+                new PollWaiter(
+                        this,
+                        query,
+                        poll,
+                        now + (hold > 0 ? hold : settings.overdueNanos()),
+                        reply -> host.toGateway(wire.from().node(), new Wire(wire.group(), self, reply))),
+                now);
+        step();
+        return true;
+    }
+
+    /** Fails all waiters, and later ones. */
+    public void close(String why) {
+        closed = true;
+        host.cancelTimer();
+        core.close("Group " + context.group() + " no longer serves waiters on this node: " + why);
+    }
+
+    // ---- from the client's driver
+
+    @Override
+    public void replicaUp() {
+        replicaIs(true);
+    }
+
+    private void replicaIs(boolean up) {
+        replicaUp = up;
+        confirming = 0;
+        core.replicaIs(up);
+        step();
+    }
+
+    @Override
+    public void received(GatewayMessage message) {
+        if (message instanceof GatewayMessage.ReplicaDown) {
+            replicaIs(false);
+        } else if (message instanceof GatewayMessage.MembersAre news) {
+            core.voterIs(news.voter());
+            step();
+        } else if (message instanceof GatewayMessage.LeaderIs) {
+            announcedTo = null;
+            core.leaderChanged(nanos());
+            step();
+        } else if (message instanceof GatewayMessage.Close close) {
+            close(close.why());
+        }
+    }
+
+    /** The core may be in the middle of a step, so results reach it as tasks. */
+    @Override
+    public void performed(Effect effect) {
+        if (effect instanceof Effect.QueryAnswer answer && answer.number() > FIRST_NUMBER) {
+            polled(answer.number() - FIRST_NUMBER, answer.index(), answer.reply());
+        } else if (effect instanceof Effect.Fail fail && fail.number() > FIRST_NUMBER) {
+            failed(fail.number() - FIRST_NUMBER, fail);
+        } else if (confirming == 0 || !replicaUp) {
+            return;
+        } else if (effect instanceof Effect.Query read && read.numbers().contains(FIRST_NUMBER + confirming)) {
+            awaitIndex(confirming, read.index());
+            confirming = 0;
+        } else if (effect instanceof Effect.Send send && send.rpc() instanceof ClientRpc.ReadIndex read) {
+            announce(send.node(), read);
+        }
+    }
+
+    /** Asks the leader to send this follower each commit index at once, which it otherwise delays. */
+    private void announce(String leader, ClientRpc.ReadIndex read) {
+        long now = nanos();
+        boolean due = !leader.equals(announcedTo) || now - announcedAt >= settings.tNanos();
+        if (due && !leader.equals(context.node())) {
+            announcedTo = leader;
+            announcedAt = now;
+            requests.send(
+                    new Effect.Send(leader, new ClientRpc.ReadIndex(read.gatewayId(), ClientRpc.ReadIndex.WAITERS)));
+        }
+    }
+
+    private void failed(long number, Effect.Fail fail) {
+        boolean confirmation = number == confirming;
+        confirming = confirmation ? 0 : confirming;
+        if (fail.failure() == Failure.OVERLOADED && !confirmation && !expectsOwnAnswers()) {
+            post("overloaded", now -> core.overloaded(number, fail.sentence()));
+        } else {
+            post("retry", now -> core.retry(number, now));
+        }
+    }
+
+    /** The limits of other nodes do not end the waits on a voter, which asks them only until it has recovered. */
+    private boolean expectsOwnAnswers() {
+        return context.evaluator() != null && !client.forwardsQueries();
+    }
+
+    private void polled(long number, long index, Reply reply) {
+        WaitReply held = reply instanceof Reply.Replied replied ? WaitReply.of(replied.value()) : null;
+        if (held instanceof WaitReply.Unchanged) {
+            answered(number, null, index);
+        } else if (held instanceof WaitReply.Failed failed) {
+            answered(number, new Answer.Failed(failed.why()), index);
+        } else if (held instanceof WaitReply.Changed changed) {
+            runUserCode(() -> answered(number, answers.received(changed.value(), changed.version()), index));
+        } else if (reply instanceof Reply.Replied replied) {
+            runUserCode(() -> answered(number, answers.received(replied.value(), null), index));
+        } else if (reply instanceof Reply.Declined declined) {
+            post("declined", now -> core.declined(number, declined.reason(), now));
+        } else if (reply instanceof Reply.Unencodable lost && !expectsOwnAnswers()) {
+            answered(number, new Answer.Failed(lost.why()), index);
+        } else {
+            post("retry", now -> core.retry(number, now));
+        }
+    }
+
+    private void answered(long number, @Nullable Answer changed, long index) {
+        post("answered", now -> core.answered(number, changed, index, now));
+    }
+
+    // ---- steps
+
+    /** Passes an event to the core, on the Gateway's thread. Called on any thread. */
+    private void post(String name, LongConsumer event) {
+        host.post(task(name, event));
+    }
+
+    private GatewayMessage.Task task(String name, LongConsumer event) {
+        return new GatewayMessage.Task("waiters: " + name, () -> {
+            if (!closed) {
+                event.accept(nanos());
+                step();
+            }
+        });
+    }
+
+    private void step() {
+        if (closed) {
+            return;
+        }
+        long now = nanos();
+        long at = core.step(now);
+        if (Deadline.earlier(at, timerAt) != timerAt) {
+            timerAt = at;
+            host.postLater(at - now, task("timer", fired -> timerAt = timerAt == at ? Deadline.NEVER : timerAt));
+        }
+    }
+
+    // ---- for the core
+
+    @Override
+    public QueryReader reader(Encoded query) {
+        Evaluator evaluator = context.evaluator();
+        return evaluator == null
+                ? (state, index) -> new Answer.Failed("This node has no replica.")
+                : answers.reader(query, evaluator);
+    }
+
+    @Override
+    public boolean admit() {
+        return context.budget().admit();
+    }
+
+    @Override
+    public void release() {
+        context.budget().release();
+    }
+
+    @Override
+    public void confirm(long number, long deadline) {
+        long now = nanos();
+        confirming = number;
+        requests.perform(client.read(new Request(FIRST_NUMBER + number, now, deadline), now));
+        requests.updateTimer();
+    }
+
+    @Override
+    public void awaitIndex(long number, long index) {
+        host.toMachine(new MachineMessage.Read(
+                index, (state, applied) -> post("reached", now -> core.reached(number, applied, now))));
+    }
+
+    @Override
+    public void sweep(Sweep sweep) {
+        host.toMachine(new MachineMessage.Read(0, (state, applied) -> {
+            List<Answer> results = new ArrayList<>(sweep.size());
+            long began = nanos();
+            do {
+                results.add(sweep.reader(results.size()).read(state, applied));
+            } while (results.size() < sweep.size() && nanos() - began < SWEEP_NANOS);
+            long cost = nanos() - began;
+            post("swept", now -> core.swept(sweep, results, applied, cost, now));
+        }));
+    }
+
+    @Override
+    public void send(long number, Encoded query, long deadline) {
+        long now = nanos();
+        host.requesting(deadline);
+        requests.perform(client.query(new Request(FIRST_NUMBER + number, now, deadline), query, now));
+        requests.updateTimer();
+    }
+
+    @Override
+    public long takeCostNanos() {
+        return costNanos.getAndSet(0);
+    }
+
+    @Override
+    public long charge(long cost, long now) {
+        return context.budget().charge(cost, settings.pauseMaxNanos(), now);
+    }
+
+    // ---- for the waiters; all but runUserCode on any thread
+
+    void runUserCode(Runnable task) {
+        host.runUserCode(task);
+    }
+
+    void leave(Waiter waiter) {
+        post("leave", now -> core.leave(waiter));
+    }
+
+    void spent(long nanos) {
+        costNanos.addAndGet(Math.min(nanos, CONDITION_COST_MAX_NANOS));
+    }
+
+    long nanos() {
+        return host.nanos();
+    }
+
+    Answers answers() {
+        return answers;
+    }
+
+    String group() {
+        return context.group();
+    }
+
+    String node() {
+        return context.node();
+    }
+
+    int replyBytesMax() {
+        return context.replyBytesMax();
+    }
+
+    Duration retryAfter() {
+        return context.electionTimeout();
+    }
+}

@@ -1,0 +1,36 @@
+package io.murmuration.core.wait;
+
+import io.murmuration.core.model.Encoded;
+
+/** Performs what {@link Waiters} decides. No method calls the core before it has returned. */
+public interface Port {
+    /** Creates the reader of a query. */
+    QueryReader reader(Encoded query);
+
+    /** Takes one of the node's places for waiters, or returns false. */
+    boolean admit();
+
+    /** Returns a place. */
+    void release();
+
+    /**
+     * Starts a linearizable read without a function. Ends in {@link Waiters#reached} once this node has applied its
+     * index, or in {@link Waiters#retry}.
+     */
+    void confirm(long number, long deadline);
+
+    /** Calls {@link Waiters#reached} once the Machine has applied this index. */
+    void awaitIndex(long number, long index);
+
+    /** Has the Machine run the first readers of a sweep, at least one, and then calls {@link Waiters#swept}. */
+    void sweep(Sweep sweep);
+
+    /** Sends a query to another node, and retries it until the deadline. */
+    void send(long number, Encoded query, long deadline);
+
+    /** Returns the time that waiters have used outside sweeps since the last call. */
+    long takeCostNanos();
+
+    /** Charges processor time to the node's budget, and returns when this group may use more. */
+    long charge(long costNanos, long now);
+}

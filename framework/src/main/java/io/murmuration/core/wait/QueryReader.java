@@ -1,0 +1,8 @@
+package io.murmuration.core.wait;
+
+/** Evaluates one query again and again, on the Machine's thread. */
+@FunctionalInterface
+public interface QueryReader {
+    /** Returns the answer in the state at this index. A failure of the application's code is an answer too. */
+    Answer read(Object state, long index);
+}
