@@ -132,13 +132,26 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
     public <R> CompletableFuture<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout) {
         RequestSubmitter.require(query != null, "The query is null; pass a query object.");
         RequestSubmitter.require(condition != null, "The condition is null; pass a predicate of the answer.");
-        return submitWait(query, (Predicate<Object>) condition, null, timeout);
+        return observedWait("await", query, (Predicate<Object>) condition, null, timeout);
     }
 
     @Override
     public <R> CompletableFuture<Versioned<R>> awaitChange(Query<R> query, @Nullable String version, Duration timeout) {
         RequestSubmitter.require(query != null, "The query is null; pass a query object.");
-        return submitWait(query, null, version, timeout);
+        return observedWait("await_change", query, null, version, timeout);
+    }
+
+    private <T> CompletableFuture<T> observedWait(
+            String operation,
+            Query<?> query,
+            @Nullable Predicate<Object> condition,
+            @Nullable String version,
+            Duration timeout) {
+        CallObserver observer = observer();
+        return observer == null
+                ? submitWait(query, condition, version, timeout)
+                : observer.<T>observe(operation, group, query, () -> submitWait(query, condition, version, timeout))
+                        .toCompletableFuture();
     }
 
     <T> CompletableFuture<T> submitWait(

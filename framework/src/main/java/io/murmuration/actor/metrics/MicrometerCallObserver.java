@@ -4,10 +4,12 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.murmuration.spi.CallObserver;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,9 @@ import org.slf4j.LoggerFactory;
 final class MicrometerCallObserver implements CallObserver {
     private static final String NAME = "murmuration.call";
     private static final Logger LOG = LoggerFactory.getLogger(MicrometerCallObserver.class);
+
+    /** The state machine's answer, and the ordinary ends of a wait. */
+    private static final Set<String> NO_ERRORS = Set.of("rejected", "timeout", "cancelled");
 
     private final ObservationRegistry registry;
     private final AtomicBoolean warned = new AtomicBoolean();
@@ -99,13 +104,12 @@ final class MicrometerCallObserver implements CallObserver {
     private void stop(Observation observation, @Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        String outcome = cause instanceof CancellationException ? "cancelled" : Metric.label(RequestOutcome.of(cause));
+        String outcome = cause instanceof CancellationException
+                ? "cancelled"
+                : cause instanceof TimeoutException ? "timeout" : Metric.label(RequestOutcome.of(cause));
         try {
             observation.lowCardinalityKeyValue("outcome", outcome);
-            // A rejection is the state machine's answer, and a cancellation the caller's decision.
-            if (cause != null
-                    && !(cause instanceof CancellationException)
-                    && RequestOutcome.of(cause) != RequestOutcome.REJECTED) {
+            if (cause != null && !NO_ERRORS.contains(outcome)) {
                 observation.error(new CallFailedException(cause));
             }
             observation.stop();

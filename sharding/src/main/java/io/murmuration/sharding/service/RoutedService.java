@@ -198,12 +198,24 @@ public final class RoutedService implements ShardedService {
         if (condition == null) {
             throw new IllegalArgumentException("The condition is null; pass a predicate of the answer.");
         }
-        return routeWait(query, timeout, (client, left) -> client.await(query, condition, left));
+        return observedWait("await", query, timeout, (client, left) -> client.await(query, condition, left));
     }
 
     @Override
     public <R> CompletableFuture<Versioned<R>> awaitChange(Query<R> query, @Nullable String version, Duration timeout) {
-        return routeWait(query, timeout, (client, left) -> client.awaitChange(query, version, left));
+        return observedWait("await_change", query, timeout, (client, left) -> client.awaitChange(query, version, left));
+    }
+
+    private <T> CompletableFuture<T> observedWait(
+            String operation,
+            Query<?> query,
+            Duration timeout,
+            BiFunction<GroupClient, Duration, CompletionStage<T>> wait) {
+        CallObserver observer = groupHost.observer();
+        return observer == null
+                ? routeWait(query, timeout, wait)
+                : observer.observe(operation, group(), query, () -> routeWait(query, timeout, wait))
+                        .toCompletableFuture();
     }
 
     private <T> CompletableFuture<T> routeWait(
