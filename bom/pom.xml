@@ -49,6 +49,11 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
         <version>${scala.version}</version>

@@ -89,23 +89,16 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
-      <!-- To compile the Spring Boot sample. It runs in a project of its own. -->
-      <version>${spring-boot.version}</version>
+      <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-spring-boot-starter</artifactId>
+      <!-- So that it is deployed before these tests run. Spring runs only in projects of its own. -->
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
       <exclusions>
         <exclusion>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-json</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-logging</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.springframework.boot</groupId>
-          <artifactId>spring-boot-starter-tomcat</artifactId>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -139,7 +132,6 @@
             <local.repository>${settings.localRepository}</local.repository>
             <staging.repository>${staging.repository}</staging.repository>
             <murmuration.version>${project.version}</murmuration.version>
-            <spring-boot.version>${spring-boot.version}</spring-boot.version>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -22,12 +22,18 @@ final class TidyTest {
     private static final String TEST = "src/test/java";
 
     /** The modules that users call; an example's classes are an application of their own. */
-    private static final List<String> LIBRARIES =
-            List.of("framework/", "persistence/", "sharding/", "cluster-bootstrap/", "testkit/", "chaos/");
+    private static final List<String> LIBRARIES = List.of(
+            "framework/",
+            "persistence/",
+            "sharding/",
+            "cluster-bootstrap/",
+            "testkit/",
+            "chaos/",
+            "spring-boot-starter/");
 
     /** Packages whose types are public only so that their neighbors can use them. */
     private static final Pattern INTERNAL =
-            Pattern.compile("/io/murmuration/(actor|codec|core|pekko|bootstrap/(admin|health)|"
+            Pattern.compile("/io/murmuration/(actor|codec|core|pekko|spring/settings|bootstrap/(admin|health)|"
                     + "(persistence|sharding|testkit/sim|tool)/\\w+)/");
 
     private static final Pattern LINK = Pattern.compile("\\]\\(<?([^)\\s>]+)|^\\[[^\\]]+\\]: (\\S+)");

@@ -121,6 +121,7 @@ final class ArtifactsIT {
         "cluster-bootstrap, io/murmuration/bootstrap/MurmurationNode",
         "testkit, io/murmuration/testkit/StateMachineTestKit",
         "sharding, io/murmuration/sharding/Sharding",
+        "spring-boot-starter, io/murmuration/spring/test/MurmurationTest",
         "chaos, io/murmuration/chaos/Chaos"
     })
     void comesWithSourcesAndJavadoc(String module, String type) throws IOException {
@@ -143,6 +144,7 @@ final class ArtifactsIT {
                         "sharding",
                         "cluster-bootstrap",
                         "testkit",
+                        "spring-boot-starter",
                         "chaos");
     }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class PublicApiTest {
     private static final Pattern IN_API_PACKAGE = Pattern.compile("io\\.murmuration"
             + "(\\.(machine(\\.spi)?|spi|bootstrap|tool|persistence"
-            + "|sharding|chaos|testkit(\\.(history|jvm|sim))?))?\\.\\w+");
+            + "|spring(\\.test)?|sharding|chaos|testkit(\\.(history|jvm|sim))?))?\\.\\w+");
 
     private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(io/murmuration/[\\w/$]+)");
     private static final Pattern TYPE_IN_CONFIG = Pattern.compile("\"(io\\.murmuration\\.[\\w.$]+)\"");

@@ -1,0 +1,200 @@
+package io.murmuration.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
+import io.micrometer.tracing.handler.PropagatingReceiverTracingObservationHandler;
+import io.micrometer.tracing.otel.bridge.OtelCurrentTraceContext;
+import io.micrometer.tracing.otel.bridge.OtelPropagator;
+import io.micrometer.tracing.otel.bridge.OtelTracer;
+import io.murmuration.Group;
+import io.murmuration.GroupClient;
+import io.murmuration.Murmuration;
+import io.murmuration.Replica;
+import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.sharding.ShardedService;
+import io.murmuration.spring.Accounts.Deposit;
+import io.murmuration.spring.Accounts.Total;
+import io.murmuration.testkit.jvm.FreePorts;
+import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.propagation.ContextPropagators;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Traces the calls of a member and a client node with the OpenTelemetry SDK, without Spring. */
+@Tag("slow")
+final class TracingTest {
+    private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
+    private static final ObservationRegistry REGISTRY = ObservationRegistry.create();
+
+    private static MurmurationNode member;
+    private static MurmurationNode outsider;
+    private static Replica<Accounts> replica;
+    private static GroupClient remote;
+    private static ShardedService service;
+
+    @BeforeAll
+    static void startNodes(@TempDir Path directory) {
+        Tracer otel = SdkTracerProvider.builder()
+                .addSpanProcessor(SimpleSpanProcessor.create(SPANS))
+                .build()
+                .get("test");
+        OtelTracer tracer = new OtelTracer(otel, new OtelCurrentTraceContext(), event -> {});
+        OtelPropagator w3c =
+                new OtelPropagator(ContextPropagators.create(W3CTraceContextPropagator.getInstance()), otel);
+        REGISTRY.observationConfig()
+                .observationHandler(new ObservationHandler.FirstMatchingCompositeObservationHandler(
+                        new PropagatingReceiverTracingObservationHandler<>(tracer, w3c),
+                        new DefaultTracingObservationHandler(tracer)));
+        List<Integer> ports = FreePorts.take(2);
+        String addresses = "n1=127.0.0.1:" + ports.get(0) + ",c1=127.0.0.1:" + ports.get(1);
+        member = start("n1", addresses, "-Dmurmuration.data-dir=" + directory);
+        outsider = start("c1", addresses, "-Dmurmuration.bootstrap.storage=off");
+        replica = member.start(Group.of("accounts", Accounts.machine()));
+        service = member.start(Accounts.sharded("bank", 1));
+        remote = outsider.client("accounts", Accounts.Change.class, Accounts.Question.class);
+        for (GroupClient client : List.of(replica, service, remote)) {
+            assertThat(client.ready()).succeedsWithin(WAIT);
+        }
+        assertThat(SPANS.getFinishedSpanItems())
+                .as("spans of internal requests")
+                .isEmpty();
+    }
+
+    private static MurmurationNode start(String name, String addresses, String storage) {
+        MurmurationNode node = MurmurationNode.start(NodeConfig.load(
+                "--node",
+                name,
+                "--members",
+                "n1",
+                "--addresses",
+                addresses,
+                storage,
+                "-Dmurmuration.bootstrap.management=off"));
+        ActorSystem<?> system = node.system();
+        ObservationRegistry registry = REGISTRY;
+        // sample observe begins
+        Murmuration.get(system).observeWith(registry);
+        // sample observe ends
+        return node;
+    }
+
+    @AfterAll
+    static void stopNodes() {
+        outsider.close();
+        member.close();
+    }
+
+    @BeforeEach
+    void forgetSpans() {
+        SPANS.reset();
+    }
+
+    /** Returns the spans of the calls, which must all be children of the request's. */
+    private static List<SpanData> inRequest(Supplier<CompletionStage<?>> calls) {
+        Observation request = Observation.start("request", REGISTRY);
+        assertThat(request.scoped(calls).handle((reply, failure) -> true)).succeedsWithin(WAIT);
+        request.stop();
+        List<SpanData> spans = SPANS.getFinishedSpanItems();
+        SpanData parent = spans.get(spans.size() - 1);
+        List<SpanData> children = spans.subList(0, spans.size() - 1);
+        assertThat(children).extracting(SpanData::getParentSpanContext).containsOnly(parent.getSpanContext());
+        return children;
+    }
+
+    private static String tags(SpanData span) {
+        return String.join(
+                " ",
+                List.of("operation", "group", "type", "outcome").stream()
+                        .map(key -> span.getAttributes().get(AttributeKey.stringKey(key)))
+                        .toList());
+    }
+
+    @Test
+    void eachCallIsOneChildOfTheRequestEvenFromTheCallbackOfAnother() {
+        List<SpanData> spans = inRequest(() -> replica.ask(new Deposit("a", 1))
+                .thenCompose(reply -> replica.query(new Total("a")))
+                .thenCompose(reply -> replica.read(Accounts::total))
+                .thenCompose(reply -> replica.readLocal(Accounts::total))
+                .thenCompose(reply -> remote.ask("key", new Deposit("a", 1)))
+                .thenCompose(reply -> remote.query(new Total("a")))
+                .thenCompose(reply -> service.ask(new Deposit("a", 1)))
+                .thenCompose(reply -> service.query(new Total("a")))
+                .thenCompose(reply -> service.queryAll(new Total("a")))
+                .thenCompose(reply -> replica.await(new Total("a"), total -> total > 0, WAIT))
+                .thenCompose(reply -> remote.awaitChange(new Total("a"), null, WAIT))
+                .thenCompose(reply -> service.await(new Total("a"), total -> total < 0, Duration.ofMillis(300))));
+
+        assertThat(spans)
+                .extracting(TracingTest::tags)
+                .containsExactly(
+                        "ask accounts Deposit ok",
+                        "query accounts Total ok",
+                        "read accounts none ok",
+                        "read_local accounts none ok",
+                        "ask accounts Deposit ok",
+                        "query accounts Total ok",
+                        "ask bank Deposit ok",
+                        "query bank Total ok",
+                        "query_all bank Total ok",
+                        "await accounts Total ok",
+                        "await_change accounts Total ok",
+                        "await bank Total timeout");
+        assertThat(spans.get(0).getName()).isEqualTo("ask accounts deposit");
+    }
+
+    @Test
+    void aFailureIsAnErrorButARejectionIsNotAndNeitherShowsData() {
+        List<SpanData> spans = inRequest(() -> replica.ask("secret-key", new Deposit("secret-account", -1))
+                .exceptionallyCompose(rejected -> replica.ask("secret-key", new Deposit("secret-account", 2)))
+                .exceptionallyCompose(reused -> replica.read(accounts -> {
+                    throw new IllegalStateException("secret-state");
+                })));
+
+        assertThat(spans)
+                .extracting(span -> tags(span) + " " + (span.getStatus().getStatusCode() == StatusCode.ERROR))
+                .containsExactly(
+                        "ask accounts Deposit rejected false",
+                        "ask accounts Deposit rejected false",
+                        "read accounts none failed true");
+        assertThat(spans.toString()).contains("IllegalStateException").doesNotContain("secret");
+        assertThat(spans.get(2).getEvents().get(0).getAttributes().toString()).doesNotContain("secret");
+    }
+
+    @Test
+    void theNoopRegistryTurnsObservationOff() {
+        Murmuration murmuration = Murmuration.get(member.system());
+        murmuration.observeWith(ObservationRegistry.NOOP);
+        try {
+            assertThat(replica.ask(new Deposit("a", 1))).succeedsWithin(WAIT);
+            assertThat(service.ask(new Deposit("a", 1))).succeedsWithin(WAIT);
+
+            assertThat(murmuration.host().observer()).isNull();
+            assertThat(SPANS.getFinishedSpanItems()).isEmpty();
+        } finally {
+            murmuration.observeWith(REGISTRY);
+        }
+    }
+}
