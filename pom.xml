@@ -25,6 +25,7 @@
     <module>persistence</module>
     <module>sharding</module>
     <module>cluster-bootstrap</module>
+    <module>http</module>
     <module>testkit</module>
     <module>chaos</module>
     <module>spring-boot-starter</module>
@@ -75,12 +76,16 @@
     <jmh.version>1.37</jmh.version>
     <xchart.version>3.8.8</xchart.version>
     <uplot.version>1.6.30</uplot.version>
+    <!-- Version 5 needs Jackson 3. -->
+    <jsonschema-generator.version>4.38.0</jsonschema-generator.version>
+    <swagger-ui.version>5.35.1</swagger-ui.version>
 
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <selenium.version>4.55.0</selenium.version>
     <jimfs.version>1.3.2</jimfs.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <japicmp.version>0.27.0</japicmp.version>
     <!-- The starter is compiled against the first, and tested with both. -->
     <spring-boot.version>3.5.16</spring-boot.version>
@@ -360,6 +365,11 @@
       <dependency>
         <groupId>io.murmuration</groupId>
         <artifactId>murmuration-cluster-bootstrap</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-http</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -40,6 +40,11 @@
       </dependency>
       <dependency>
         <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmuration</groupId>
         <artifactId>murmuration-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
       <artifactId>murmuration-testkit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -27,13 +27,14 @@ final class TidyTest {
             "persistence/",
             "sharding/",
             "cluster-bootstrap/",
+            "http/",
             "testkit/",
             "chaos/",
             "spring-boot-starter/");
 
     /** Packages whose types are public only so that their neighbors can use them. */
-    private static final Pattern INTERNAL =
-            Pattern.compile("/io/murmuration/(actor|codec|core|pekko|spring/settings|bootstrap/(admin|health)|"
+    private static final Pattern INTERNAL = Pattern.compile(
+            "/io/murmuration/(actor|codec|core|pekko|http/json|spring/settings|bootstrap/(admin|health)|"
                     + "(persistence|sharding|testkit/sim|tool)/\\w+)/");
 
     private static final Pattern LINK = Pattern.compile("\\]\\(<?([^)\\s>]+)|^\\[[^\\]]+\\]: (\\S+)");

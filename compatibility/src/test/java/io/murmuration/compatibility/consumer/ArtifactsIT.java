@@ -122,6 +122,7 @@ final class ArtifactsIT {
         "testkit, io/murmuration/testkit/StateMachineTestKit",
         "sharding, io/murmuration/sharding/Sharding",
         "spring-boot-starter, io/murmuration/spring/test/MurmurationTest",
+        "http, io/murmuration/http/HttpApi",
         "chaos, io/murmuration/chaos/Chaos"
     })
     void comesWithSourcesAndJavadoc(String module, String type) throws IOException {
@@ -143,6 +144,7 @@ final class ArtifactsIT {
                         "persistence",
                         "sharding",
                         "cluster-bootstrap",
+                        "http",
                         "testkit",
                         "spring-boot-starter",
                         "chaos");

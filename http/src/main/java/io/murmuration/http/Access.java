@@ -1,0 +1,82 @@
+package io.murmuration.http;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Who a caller is, and what it may do.
+ *
+ * @param authenticator null if all callers are anonymous
+ * @param bearer whether the authenticator reads bearer tokens
+ */
+record Access(
+        @Nullable Function<HttpRequest, Optional<String>> authenticator,
+        boolean bearer,
+        BiPredicate<String, Object> rule) {
+    static final Access OPEN = new Access(null, false, (caller, request) -> true);
+
+    private static final Logger LOG = LoggerFactory.getLogger(Access.class);
+    private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
+
+    Access withTokens(Function<String, Optional<String>> callerOf) {
+        Objects.requireNonNull(callerOf, "callerOf");
+        return withAuthenticator(
+                request -> Optional.ofNullable(Headers.single(request, "Authorization"))
+                        .map(BEARER::matcher)
+                        .filter(Matcher::matches)
+                        .flatMap(match -> callerOf.apply(match.group(1))),
+                true);
+    }
+
+    Access withAuthenticator(Function<HttpRequest, Optional<String>> callerOf, boolean readsTokens) {
+        if (authenticator != null) {
+            throw new IllegalArgumentException("The HTTP API already identifies its callers. Use only one of"
+                    + " murmuration.http.tokens-file, bearerTokens and authenticating.");
+        }
+        return new Access(Objects.requireNonNull(callerOf, "callerOf"), readsTokens, rule);
+    }
+
+    Access withRule(BiPredicate<String, Object> allowed) {
+        return new Access(authenticator, bearer, rule.and(allowed));
+    }
+
+    /** Returns the caller's name, which is empty only without an authenticator, or throws a {@link Refusal}. */
+    String authenticate(HttpRequest request) {
+        if (authenticator == null) {
+            return "";
+        }
+        String caller;
+        try {
+            caller = authenticator.apply(request).orElse("");
+        } catch (RuntimeException thrown) {
+            // Libraries throw for a malformed or expired token, and their messages may quote it.
+            LOG.debug("refused an HTTP request (authentication threw) class={}", thrown.getClass());
+            caller = "";
+        }
+        if (caller.isEmpty()) {
+            throw new Refusal(
+                    bearer
+                            ? Problem.of(
+                                            Problem.Code.UNAUTHENTICATED,
+                                            "This request needs a valid token, sent as Authorization: Bearer TOKEN.")
+                                    .withHeader("WWW-Authenticate", "Bearer")
+                            : Problem.of(Problem.Code.UNAUTHENTICATED, "This request needs valid credentials."));
+        }
+        return caller;
+    }
+
+    /** Throws a {@link Refusal} unless the caller may send this command or query. */
+    void authorize(String caller, Object request) {
+        if (!rule.test(caller, request)) {
+            throw new Refusal(Problem.Code.FORBIDDEN, "This caller may not make this request.");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.murmuration.http;
+
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What each kind of operation asks of the group. None submits a command more than once. */
+final class Calls {
+    /** Runs a decoded and authorized request. */
+    interface Call {
+        CompletionStage<Answer> run(Exchange exchange, Object request);
+    }
+
+    /**
+     * @param version the ETag, if the caller needs one
+     * @param changed false if the caller already has this version
+     */
+    record Answer(@Nullable Object value, @Nullable String version, boolean changed) {
+        static Answer of(@Nullable Object value) {
+            return new Answer(value, null, true);
+        }
+    }
+
+    private Calls() {}
+
+    static Call command() {
+        return (exchange, request) -> exchange.ask((Command<?>) request).thenApply(Answer::of);
+    }
+
+    /** Also submits when the wait ends, because the request may be a retry whose reply the group has recorded. */
+    static <C extends Command<?>, A> Call commandWhen(
+            Class<C> type, Function<? super C, ? extends Query<A>> query, Predicate<? super A> condition) {
+        Objects.requireNonNull(query, "query");
+        Objects.requireNonNull(condition, "condition");
+        return (exchange, request) -> {
+            C command = type.cast(request);
+            CompletionStage<Answer> now = CompletableFuture.completedFuture(Answer.of(null));
+            CompletionStage<Answer> waited = exchange.waits()
+                    ? orAtTimeout(
+                            exchange.await(query.apply(command), condition).thenApply(Answer::of), () -> now)
+                    : now;
+            return waited.thenCompose(ready -> command().run(exchange, command));
+        };
+    }
+
+    static <R, C extends Command<R>, A> Call commandThenAwait(
+            Class<C> type, BiFunction<? super C, ? super R, ? extends Query<A>> query, Predicate<? super A> condition) {
+        Objects.requireNonNull(query, "query");
+        Objects.requireNonNull(condition, "condition");
+        return (exchange, request) -> {
+            C command = type.cast(request);
+            return exchange.ask(command).thenCompose(reply -> until(exchange, query.apply(command, reply), condition));
+        };
+    }
+
+    static <A> Call queryUntil(Class<? extends Query<A>> type, Predicate<? super A> condition) {
+        Objects.requireNonNull(condition, "condition");
+        return (exchange, request) -> until(exchange, type.cast(request), condition);
+    }
+
+    static Call query() {
+        return (exchange, request) -> {
+            Query<?> query = (Query<?>) request;
+            if (!exchange.wantsVersion()) {
+                return exchange.query(query).thenApply(Answer::of);
+            }
+            String known = exchange.knownVersion();
+            return orAtTimeout(
+                    exchange.awaitChange(query, exchange.waits() ? known : null)
+                            .thenApply(found -> new Answer(
+                                    found.value(),
+                                    found.version(),
+                                    !found.version().equals(known))),
+                    () -> CompletableFuture.completedFuture(new Answer(null, known, false)));
+        };
+    }
+
+    private static <A> CompletionStage<Answer> until(
+            Exchange exchange, Query<A> query, Predicate<? super A> condition) {
+        Supplier<CompletionStage<Answer>> current = () -> exchange.query(query).thenApply(Answer::of);
+        return exchange.waits()
+                ? orAtTimeout(exchange.await(query, condition).thenApply(Answer::of), current)
+                : current.get();
+    }
+
+    private static CompletionStage<Answer> orAtTimeout(
+            CompletionStage<Answer> wait, Supplier<CompletionStage<Answer>> instead) {
+        return wait.exceptionallyCompose(failure -> Failures.cause(failure) instanceof TimeoutException
+                ? instead.get()
+                : CompletableFuture.failedFuture(failure));
+    }
+}

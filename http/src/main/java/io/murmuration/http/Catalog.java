@@ -1,0 +1,145 @@
+package io.murmuration.http;
+
+import com.fasterxml.classmate.ResolvedType;
+import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.http.json.InvalidInput;
+import io.murmuration.http.json.RecordShape;
+import io.murmuration.http.json.Shapes;
+import io.murmuration.http.json.Types;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.Rejects;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+
+/** The operations of one API, and the shapes of their types. Thread-safe once it no longer changes. */
+final class Catalog {
+    private record Check<T>(Class<T> type, Consumer<? super T> check) {
+        void run(Object request) {
+            if (type.isInstance(request)) {
+                check.accept(type.cast(request));
+            }
+        }
+    }
+
+    private final Map<Class<?>, Operation> operations = new LinkedHashMap<>();
+    private final List<Check<?>> checks = new ArrayList<>();
+    private final Shapes requests = Shapes.ofRequests();
+    private final Shapes replies = Shapes.ofReplies();
+
+    /** {@code answered} is the command or query whose reply is the response. */
+    void add(Operation.Kind kind, Class<?> type, Class<?> answered, Calls.Call call) {
+        String simpleName = type.getSimpleName();
+        if (!type.isRecord()) {
+            List<String> members = SealedTypes.isFamily(type)
+                    ? SealedTypes.members(type).stream()
+                            .map(Class::getSimpleName)
+                            .toList()
+                    : List.of();
+            throw new IllegalArgumentException("The HTTP API cannot expose " + simpleName + ", which is not a record. "
+                    + (members.isEmpty()
+                            ? "Declare it as one."
+                            : "Name each of " + members + " that callers may send, so that the others stay private."));
+        }
+        if (operations.containsKey(type)) {
+            throw new IllegalArgumentException("The HTTP API already exposes " + simpleName + ". Name it once.");
+        }
+        RecordShape request = (RecordShape) requests.of(Types.of(type), simpleName);
+        boolean ofCommand = kind == Operation.Kind.COMMAND || kind == Operation.Kind.COMMAND_WHEN;
+        Operation.Output reply = Types.argument(answered, ofCommand ? Command.class : Query.class)
+                .filter(found -> !found.isInstanceOf(Void.class) && !found.isInstanceOf(Done.class))
+                .map(found -> output(found, "the reply of " + answered.getSimpleName()))
+                .orElse(null);
+        Operation.Output rejection = Types.argument(type, Rejects.class)
+                .map(found -> output(found, "the rejection of " + simpleName))
+                .orElse(null);
+        operations.put(type, new Operation(kebabCase(simpleName), kind, type, request, reply, rejection, call));
+    }
+
+    private Operation.Output output(ResolvedType type, String place) {
+        return new Operation.Output(type, replies.of(type, place));
+    }
+
+    private static String kebabCase(String name) {
+        return name.replaceAll("(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|_", "-")
+                .toLowerCase(Locale.ROOT);
+    }
+
+    void rename(Class<?> type, String name) {
+        Operation operation = operations.get(type);
+        if (operation == null) {
+            throw new IllegalArgumentException(
+                    "The HTTP API does not expose " + type.getSimpleName() + ". Call command or query before named.");
+        }
+        operations.put(type, operation.named(Objects.requireNonNull(name, "name")));
+    }
+
+    <T> void addCheck(Class<T> type, Consumer<? super T> check) {
+        checks.add(new Check<>(type, Objects.requireNonNull(check, "check")));
+    }
+
+    /** Throws {@link InvalidInput} if one of the application's checks refuses the request. */
+    void check(Object request) {
+        try {
+            checks.forEach(check -> check.run(request));
+        } catch (IllegalArgumentException refused) {
+            throw InvalidInput.refusedBy(refused);
+        }
+    }
+
+    Collection<Operation> operations() {
+        return operations.values();
+    }
+
+    List<Shapes> shapes() {
+        return List.of(requests, replies);
+    }
+
+    /** Checks the rules that span operations. */
+    void verify() {
+        if (operations.isEmpty()) {
+            throw new IllegalArgumentException("The HTTP API exposes nothing. Call command or query first.");
+        }
+        verifyNames();
+        shapes().forEach(shapes -> shapes.places().forEach(this::verifyNotPrivate));
+        for (Check<?> check : checks) {
+            if (operations.keySet().stream().noneMatch(check.type()::isAssignableFrom)) {
+                throw new IllegalArgumentException(
+                        "The check of " + check.type().getSimpleName()
+                                + " would never run. Check a command or query that the HTTP API exposes.");
+            }
+        }
+    }
+
+    private void verifyNames() {
+        Map<String, String> owners = new HashMap<>(Map.of(DocsPage.NAME, "the page that describes the API"));
+        for (Operation operation : operations.values()) {
+            String type = operation.type().getName();
+            String owner = owners.putIfAbsent(operation.name(), type);
+            if (owner != null || !operation.name().matches("[a-z][a-z0-9]*(-[a-z0-9]+)*")) {
+                throw new IllegalArgumentException("The path /" + operation.name() + " of " + type
+                        + (owner == null
+                                ? " must consist of lower-case ASCII letters and digits, with hyphens between words."
+                                : " belongs to " + owner + ".")
+                        + " Choose another with HttpApi.named.");
+            }
+        }
+    }
+
+    /** A fold could run a command that it finds inside another, and the document would describe it. */
+    private void verifyNotPrivate(Class<?> type, String place) {
+        boolean request = Command.class.isAssignableFrom(type) || Query.class.isAssignableFrom(type);
+        if (request && !type.isInterface() && !operations.containsKey(type)) {
+            throw new IllegalArgumentException("The HTTP API would expose " + type.getSimpleName() + " through " + place
+                    + ", although it is not named. Name it too, or declare a type there that excludes it.");
+        }
+    }
+}

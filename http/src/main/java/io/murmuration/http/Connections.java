@@ -1,0 +1,105 @@
+package io.murmuration.http;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.FlowShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInOutHandler;
+import org.apache.pekko.stream.stage.AsyncCallback;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stage before a server's handler, which must take one request at a time. It gives each request its
+ * {@link Connection}. Pekko HTTP notices a closed socket only while it reads, so this stage always asks for the next
+ * request, which needs a pipelining-limit of 2.
+ *
+ * <p>It also closes the connections, because Pekko HTTP's termination resets one even if its last response has not been
+ * written yet.
+ */
+final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> {
+    private final Inlet<HttpRequest> in = Inlet.create("Connections.in");
+    private final Outlet<HttpRequest> out = Outlet.create("Connections.out");
+    private final FlowShape<HttpRequest, HttpRequest> shape = FlowShape.of(in, out);
+
+    /** For each open connection, its end and a way to wake it. */
+    private final Map<CompletableFuture<Done>, AsyncCallback<Done>> open = new ConcurrentHashMap<>();
+
+    private volatile boolean closing;
+
+    /** Closes each connection once its requests have their responses. */
+    CompletableFuture<Void> close() {
+        closing = true;
+        open.values().forEach(wake -> wake.invoke(Done.getInstance()));
+        return CompletableFuture.allOf(open.keySet().toArray(CompletableFuture<?>[]::new));
+    }
+
+    @Override
+    public FlowShape<HttpRequest, HttpRequest> shape() {
+        return shape;
+    }
+
+    @Override
+    public GraphStageLogic createLogic(Attributes attributes) {
+        return new Logic();
+    }
+
+    private final class Logic extends GraphStageLogic {
+        private final Connection connection = new Connection();
+        private final CompletableFuture<Done> ended = new CompletableFuture<>();
+        private @Nullable HttpRequest next;
+
+        Logic() {
+            super(shape);
+            setHandlers(in, out, new AbstractInOutHandler() {
+                @Override
+                public void onPush() {
+                    next = connection.attachTo(grab(in));
+                    advance();
+                }
+
+                @Override
+                public void onPull() {
+                    advance();
+                }
+
+                @Override
+                public void onUpstreamFinish() {
+                    connection.close();
+                    advance();
+                }
+            });
+        }
+
+        @Override
+        public void preStart() {
+            open.put(ended, createAsyncCallback(woken -> advance()));
+        }
+
+        private void advance() {
+            if (next != null && isAvailable(out)) {
+                push(out, next);
+                next = null;
+            }
+            // The handler asks for a request only after it has responded to the previous one.
+            if (next == null && (isClosed(in) || closing) && isAvailable(out)) {
+                completeStage();
+            } else if (next == null && !isClosed(in) && !hasBeenPulled(in)) {
+                pull(in);
+            }
+        }
+
+        @Override
+        public void postStop() {
+            connection.close();
+            open.remove(ended);
+            ended.complete(Done.getInstance());
+        }
+    }
+}

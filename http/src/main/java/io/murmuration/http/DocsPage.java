@@ -1,0 +1,102 @@
+package io.murmuration.http;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/** Serves the OpenAPI document, and Swagger UI from its webjar. The page loads nothing from elsewhere. Thread-safe. */
+final class DocsPage {
+    static final String NAME = "docs";
+
+    private static final String DOCUMENT = "/openapi.json";
+    private static final String FOLDER = "/" + NAME + "/";
+    private static final String OWN = "murmuration/http/";
+    private static final String WEBJAR = "META-INF/resources/webjars/swagger-ui/";
+    private static final String WEBJAR_PROPERTIES = "META-INF/maven/org.webjars/swagger-ui/pom.properties";
+    private static final String SCRIPT = "text/javascript; charset=utf-8";
+    private static final String POLICY = "default-src 'self'; img-src 'self' data:; style-src 'self' 'unsafe-inline';"
+            + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'; object-src 'none'";
+
+    private record File(String name, String contentType, boolean inWebjar) {}
+
+    private static final Map<String, File> FILES = Map.of(
+            FOLDER,
+            new File("index.html", "text/html; charset=utf-8", false),
+            FOLDER + "start.js",
+            new File("start.js", SCRIPT, false),
+            FOLDER + "swagger-ui-bundle.js",
+            new File("swagger-ui-bundle.js", SCRIPT, true),
+            FOLDER + "swagger-ui.css",
+            new File("swagger-ui.css", "text/css; charset=utf-8", true));
+
+    private final Definition api;
+    private final Executor blocking;
+
+    /** At most the document and the four files. */
+    private final Map<String, CompletableFuture<HttpResponse>> responses = new ConcurrentHashMap<>();
+
+    DocsPage(Definition api) {
+        this.api = api;
+        this.blocking = api.system().dispatchers().lookup("pekko.actor.default-blocking-io-dispatcher");
+    }
+
+    boolean serves(String path) {
+        return api.settings().docs() && (path.equals(DOCUMENT) || path.equals("/" + NAME) || FILES.containsKey(path));
+    }
+
+    CompletionStage<HttpResponse> serve(String path) {
+        if (path.equals("/" + NAME)) {
+            // The page's URLs need the slash. The location is relative, because the route may have a prefix.
+            return CompletableFuture.completedFuture(HttpResponse.create()
+                    .withStatus(StatusCodes.FOUND)
+                    .addHeader(RawHeader.create("Location", NAME + "/")));
+        }
+        return responses.computeIfAbsent(path, absent -> CompletableFuture.supplyAsync(() -> load(path), blocking));
+    }
+
+    private HttpResponse load(String path) {
+        File file = FILES.get(path);
+        if (file == null) {
+            return Endpoint.UNCACHED.withEntity(
+                    ContentTypes.APPLICATION_JSON, OpenApi.of(api).getBytes(StandardCharsets.UTF_8));
+        }
+        Optional<String> folder = file.inWebjar() ? webjarFolder() : Optional.of(OWN);
+        return folder.flatMap(found -> read(found + file.name()))
+                .map(bytes -> Endpoint.UNCACHED
+                        .addHeader(RawHeader.create("Content-Security-Policy", POLICY))
+                        .withEntity(ContentTypes.parse(file.contentType()), bytes))
+                .orElseGet(() -> Problem.of(
+                                Problem.Code.NOT_FOUND,
+                                "This page needs org.webjars:swagger-ui, which is not on the class path. Keep that"
+                                        + " dependency, and in a shaded jar its files below META-INF.")
+                        .toResponse());
+    }
+
+    private static Optional<String> webjarFolder() {
+        return read(WEBJAR_PROPERTIES)
+                .flatMap(bytes -> new String(bytes, StandardCharsets.ISO_8859_1)
+                        .lines()
+                        .filter(line -> line.startsWith("version="))
+                        .map(line -> WEBJAR + line.substring("version=".length()) + "/")
+                        .findFirst());
+    }
+
+    private static Optional<byte[]> read(String resource) {
+        try (InputStream in = DocsPage.class.getClassLoader().getResourceAsStream(resource)) {
+            return in == null ? Optional.empty() : Optional.of(in.readAllBytes());
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package io.murmuration.http;
+
+import io.murmuration.http.json.QueryParameters;
+import io.murmuration.http.json.StrictJson;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.model.headers.TimeoutAccess;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the requests of one API. A request passes the origin guard, authentication and admission before its body is
+ * read, and the application's checks and authorization before it reaches the group. Thread-safe.
+ */
+final class Endpoint {
+    /** No record can have a component of this name. */
+    static final String WAIT = "wait";
+
+    static final String EVENTS = "/events";
+
+    static final HttpResponse UNCACHED = HttpResponse.create()
+            .addHeader(RawHeader.create("Cache-Control", "no-store"))
+            .addHeader(RawHeader.create("X-Content-Type-Options", "nosniff"));
+
+    /** A proxy that compresses responses makes their tags weak. */
+    private static final Pattern ENTITY_TAG = Pattern.compile("(?:W/)?\"([!#-~]{1,128})\"");
+
+    private record Target(Operation operation, boolean events) {}
+
+    private final Definition api;
+    private final Map<String, Target> targets = new HashMap<>();
+    private final OriginGuard guard;
+    private final Admission admission;
+    private final Bodies bodies;
+    private final Failures failures;
+    private final DocsPage docs;
+    private final Executor dispatcher;
+
+    Endpoint(Definition api) {
+        this.api = api;
+        for (Operation operation : api.catalog().operations()) {
+            targets.put("/" + operation.name(), new Target(operation, false));
+            if (!operation.kind().isCommand()) {
+                targets.put("/" + operation.name() + EVENTS, new Target(operation, true));
+            }
+        }
+        guard = new OriginGuard(api.settings());
+        admission = new Admission(api.settings());
+        bodies = new Bodies(api.system(), api.settings().bodyBytesMax());
+        failures = new Failures(api.client().group());
+        docs = new DocsPage(api);
+        dispatcher = api.system().dispatcher();
+    }
+
+    /** The route drains its requests before the ActorSystem stops its groups. */
+    Route asRoute() {
+        CoordinatedShutdown.get(api.system())
+                .addTask(
+                        CoordinatedShutdown.PhaseServiceRequestsDone(),
+                        "murmuration-http-route",
+                        () -> drain().thenApply(drained -> Done.getInstance()));
+        return Directives.extractRequestContext(context -> {
+            String path = context.getUnmatchedPath();
+            return serves(path)
+                    ? Directives.completeWithFuture(handle(context.getRequest(), path))
+                    : Directives.reject();
+        });
+    }
+
+    /** Leaves a quarter of the shutdown's phase for sending the last responses. */
+    Duration grace() {
+        return Duration.ofNanos(CoordinatedShutdown.get(api.system())
+                        .timeout(CoordinatedShutdown.PhaseServiceRequestsDone())
+                        .toNanos()
+                / 4
+                * 3);
+    }
+
+    CompletableFuture<Void> drain() {
+        return admission.drain(grace());
+    }
+
+    boolean serves(String path) {
+        return targets.containsKey(path) || docs.serves(path);
+    }
+
+    /** Answers a request for any path. The stage does not fail. */
+    CompletionStage<HttpResponse> handle(HttpRequest request, String path) {
+        Target target = targets.get(path);
+        return target != null
+                ? serve(request, target)
+                : bodies.skip(request).thenCompose(skipped -> serveOther(request, path));
+    }
+
+    private CompletionStage<HttpResponse> serveOther(HttpRequest request, String path) {
+        try {
+            guard.checkHost(request);
+            if (!docs.serves(path)) {
+                String hint = api.settings().docs() ? " The page /docs/ lists the operations." : "";
+                throw new Refusal(Problem.Code.NOT_FOUND, "This service has no such path." + hint);
+            }
+            requireMethod(isRead(request), "GET, HEAD");
+            return docs.serve(path);
+        } catch (Refusal refusal) {
+            return CompletableFuture.completedFuture(refusal.problem().toResponse());
+        }
+    }
+
+    /** Every request for an operation passes through here. */
+    private CompletionStage<HttpResponse> serve(HttpRequest request, Target target) {
+        Operation operation = target.operation();
+        String caller;
+        QueryParameters parameters;
+        Exchange exchange;
+        try {
+            checkOriginAndMethod(request, target);
+            caller = api.access().authenticate(request);
+            parameters = new QueryParameters(request.getUri().rawQueryString().orElse(""));
+            Exchange.Options options = target.events()
+                    ? EventStream.options(request, api.settings())
+                    : options(request, operation.kind(), caller, parameters);
+            exchange = new Exchange(api.client(), options, api.settings().askTimeout());
+            admission.admit(exchange);
+        } catch (RuntimeException refused) {
+            Problem problem = failures.toProblem(refused, operation, Problem.Outcome.NOT_APPLIED);
+            return bodies.skip(request).thenApply(skipped -> problem.toResponse());
+        }
+        // Pekko's own timeout would answer 503, although the command may be applied. Each step here has a deadline.
+        request.getHeader(TimeoutAccess.class)
+                .ifPresent(header -> header.timeoutAccess().updateTimeout(scala.concurrent.duration.Duration.Inf()));
+        if (exchange.waits()) {
+            Connection.interruptOnClose(request, exchange);
+        }
+        CompletionStage<Object> accepted =
+                receive(request, operation, parameters).thenApply(value -> accept(caller, value));
+        if (target.events()) {
+            new EventStream(api, operation, exchange, failures, request).start(accepted);
+        } else {
+            // Not on the threads that complete the group's calls, because a reply can be large.
+            var unused = accepted.thenCompose(value -> operation.call().run(exchange, value))
+                    .whenCompleteAsync((answer, failure) -> finish(exchange, operation, answer, failure), dispatcher);
+        }
+        return exchange.response();
+    }
+
+    private void checkOriginAndMethod(HttpRequest request, Target target) {
+        guard.checkHost(request);
+        if (target.operation().kind().isCommand()) {
+            requireMethod(request.method().equals(HttpMethods.POST), "POST");
+            guard.checkWrite(request);
+        } else if (target.events()) {
+            requireMethod(request.method().equals(HttpMethods.GET), "GET");
+        } else {
+            requireMethod(isRead(request), "GET, HEAD");
+        }
+    }
+
+    private static boolean isRead(HttpRequest request) {
+        return request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD);
+    }
+
+    private static void requireMethod(boolean allowed, String methods) {
+        if (!allowed) {
+            throw new Refusal(Problem.of(Problem.Code.WRONG_METHOD, "This path accepts only " + methods + ".")
+                    .withHeader("Allow", methods));
+        }
+    }
+
+    private Exchange.Options options(
+            HttpRequest request, Operation.Kind kind, String caller, QueryParameters parameters) {
+        int max = api.settings().waitSecondsMax();
+        OptionalInt wait = kind == Operation.Kind.COMMAND ? OptionalInt.empty() : parameters.takeNumber(WAIT, max);
+        Duration timeout = Duration.ofSeconds(wait.orElse(kind.hasCondition() ? max : 0));
+        if (kind.isCommand()) {
+            parameters.requireNone();
+            bodies.check(request.entity());
+            String key = Headers.single(request, IdempotencyKeys.HEADER);
+            return new Exchange.Options(key == null ? null : IdempotencyKeys.scoped(caller, key), timeout, false, null);
+        }
+        String tag = kind == Operation.Kind.QUERY ? Headers.single(request, "If-None-Match") : null;
+        if (tag == null) {
+            return new Exchange.Options(null, timeout, wait.isPresent(), null);
+        }
+        Matcher version = ENTITY_TAG.matcher(tag);
+        if (!version.matches()) {
+            throw new Refusal(Problem.Code.INVALID, "If-None-Match must be one ETag of this query, with its quotes.");
+        }
+        return new Exchange.Options(null, timeout, true, version.group(1));
+    }
+
+    private CompletionStage<Object> receive(HttpRequest request, Operation operation, QueryParameters parameters) {
+        if (operation.kind().isCommand()) {
+            return bodies.receive(request.entity())
+                    .thenApply(body -> operation.request().read(StrictJson.parse(body.asByteBuffer())));
+        }
+        return bodies.skip(request).thenApply(skipped -> parameters.read(operation.request()));
+    }
+
+    private Object accept(String caller, Object request) {
+        api.catalog().check(request);
+        api.access().authorize(caller, request);
+        return request;
+    }
+
+    private void finish(
+            Exchange exchange, Operation operation, Calls.@Nullable Answer answer, @Nullable Throwable failure) {
+        HttpResponse response;
+        try {
+            response = failure == null
+                    ? success(operation, Objects.requireNonNull(answer))
+                    : failures.toProblem(failure, operation, exchange.outcome()).toResponse();
+        } catch (IOException | RuntimeException | StackOverflowError unwritable) {
+            response = failures.toProblem(unwritable, operation, exchange.outcome())
+                    .toResponse();
+        }
+        exchange.finish(response);
+    }
+
+    private static HttpResponse success(Operation operation, Calls.Answer answer) throws IOException {
+        HttpResponse response = operation.kind().isCommand() ? HttpResponse.create() : UNCACHED;
+        if (answer.version() != null) {
+            response = response.addHeader(RawHeader.create("ETag", "\"" + answer.version() + "\""));
+        }
+        Operation.Output reply = operation.reply();
+        if (!answer.changed() || reply == null) {
+            return response.withStatus(answer.changed() ? StatusCodes.NO_CONTENT : StatusCodes.NOT_MODIFIED);
+        }
+        return response.withEntity(
+                ContentTypes.APPLICATION_JSON,
+                ByteString.fromArrayUnsafe(StrictJson.write(reply.shape(), answer.value())));
+    }
+}

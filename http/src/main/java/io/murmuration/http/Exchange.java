@@ -1,0 +1,162 @@
+package io.murmuration.http;
+
+import io.murmuration.GroupClient;
+import io.murmuration.Versioned;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
+
+/** One request's calls of the group. It knows how far its command has come, and can end its wait. Thread-safe. */
+final class Exchange {
+    /**
+     * What a request asks for besides its command or query.
+     *
+     * @param key the group's idempotency key
+     * @param timeout of each wait; zero for none
+     * @param knownVersion of the answer that the caller has
+     */
+    record Options(
+            @Nullable String key,
+            Duration timeout,
+            boolean wantsVersion,
+            @Nullable String knownVersion) {}
+
+    /** A version is a linearizable read, which needs time even if the caller does not wait. */
+    private final Duration readTimeout;
+
+    private final GroupClient client;
+    private final Options options;
+    private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+    private Problem.Outcome outcome = Problem.Outcome.NOT_APPLIED;
+    private @Nullable CompletableFuture<?> wait;
+    private boolean interrupted;
+    private boolean aborted;
+    private boolean answered;
+
+    Exchange(GroupClient client, Options options, Duration readTimeout) {
+        this.client = client;
+        this.options = options;
+        this.readTimeout = readTimeout;
+    }
+
+    boolean waits() {
+        return !options.timeout().isZero();
+    }
+
+    boolean wantsVersion() {
+        return options.wantsVersion();
+    }
+
+    @Nullable
+    String knownVersion() {
+        return options.knownVersion();
+    }
+
+    CompletableFuture<HttpResponse> response() {
+        return response;
+    }
+
+    /** Completes when the request holds nothing any longer: with its response, or at the end of its event stream. */
+    CompletableFuture<Void> finished() {
+        return finished;
+    }
+
+    /** The outcome to report for a failure that does not tell it. */
+    synchronized Problem.Outcome outcome() {
+        return outcome;
+    }
+
+    <R> CompletionStage<R> ask(Command<R> command) {
+        synchronized (this) {
+            if (aborted) {
+                return CompletableFuture.failedFuture(new CancellationException());
+            }
+            outcome = Problem.Outcome.UNKNOWN;
+        }
+        String key = options.key();
+        return call(() -> key == null ? client.ask(command) : client.ask(key, command))
+                .thenApply(reply -> {
+                    synchronized (this) {
+                        outcome = Problem.Outcome.APPLIED;
+                    }
+                    return reply;
+                });
+    }
+
+    <A> CompletionStage<A> query(Query<A> query) {
+        return call(() -> client.query(query));
+    }
+
+    <A> CompletionStage<A> await(Query<A> query, Predicate<? super A> condition) {
+        return interruptible(() -> client.await(query, condition, options.timeout()));
+    }
+
+    /** Without a version, this is a read that does not wait. */
+    <A> CompletionStage<Versioned<A>> awaitChange(Query<A> query, @Nullable String version) {
+        return version == null
+                ? call(() -> client.awaitChange(query, null, readTimeout))
+                : interruptible(() -> client.awaitChange(query, version, options.timeout()));
+    }
+
+    private <T> CompletionStage<T> interruptible(Supplier<CompletableFuture<T>> start) {
+        synchronized (this) {
+            if (interrupted) {
+                return CompletableFuture.failedFuture(new CancellationException());
+            }
+        }
+        CompletableFuture<T> started = call(start);
+        synchronized (this) {
+            wait = started;
+            if (!interrupted) {
+                return started;
+            }
+        }
+        started.cancel(false);
+        return started;
+    }
+
+    /** Every call of the group passes through here. */
+    private <T> T call(Supplier<T> call) {
+        return call.get();
+    }
+
+    /** Ends the current wait, and any later one, with a CancellationException. Other calls continue. */
+    void interrupt() {
+        CompletableFuture<?> current;
+        synchronized (this) {
+            interrupted = true;
+            current = wait;
+        }
+        if (current != null) {
+            current.cancel(false);
+        }
+    }
+
+    /** Sends the response, unless there is one already. The caller's next request finds this one's place free. */
+    void finish(HttpResponse answer) {
+        synchronized (this) {
+            if (answered) {
+                return;
+            }
+            answered = true;
+        }
+        finished.complete(null);
+        response.complete(answer);
+    }
+
+    /** Answers now with what is known, and submits no command from now on. */
+    void abort() {
+        synchronized (this) {
+            aborted = true;
+        }
+        finish(Failures.stopping(outcome()).toResponse());
+    }
+}

@@ -1,0 +1,147 @@
+package io.murmuration.http;
+
+import io.murmuration.NotAppliedException;
+import io.murmuration.OutcomeUnknownException;
+import io.murmuration.http.Problem.Code;
+import io.murmuration.http.Problem.Outcome;
+import io.murmuration.http.json.InvalidInput;
+import io.murmuration.http.json.StrictJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns failures into problems. The framework's messages name nodes, classes and settings, so they go to the log and
+ * not to the caller. Thread-safe.
+ */
+final class Failures {
+    private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final String SAME_KEY = " Retry with the same Idempotency-Key.";
+    private static final String SEE_LOG = " The service's log has the cause.";
+
+    private final String group;
+    private final AtomicLong lastWarningNanos = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
+
+    Failures(String group) {
+        this.group = group;
+    }
+
+    static Throwable cause(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause(cause) : failure;
+    }
+
+    static Problem stopping(Outcome outcome) {
+        return outcome == Outcome.UNKNOWN ? unknown() : retry(Code.UNAVAILABLE, outcome, "This node is stopping.");
+    }
+
+    /** {@code reached} is how far the request's command had come. */
+    Problem toProblem(Throwable thrown, Operation operation, Outcome reached) {
+        Throwable failure = cause(thrown);
+        if (failure instanceof Refusal refusal) {
+            return refusal.problem();
+        } else if (failure instanceof InvalidInput invalid) {
+            return Problem.of(Code.INVALID, String.valueOf(invalid.getMessage()))
+                    .withField(invalid.pointer());
+        } else if (failure instanceof CancellationException) {
+            return stopping(reached);
+        } else if (failure instanceof NotAppliedException.Rejected rejected) {
+            return rejected(rejected, operation);
+        } else if (failure instanceof NotAppliedException refused) {
+            // After the command, this is about the query that it waits on.
+            return notApplied(refused, operation, reached == Outcome.APPLIED ? reached : Outcome.NOT_APPLIED);
+        } else if (failure instanceof OutcomeUnknownException.ReplyLost
+                || (failure instanceof IOException && reached == Outcome.APPLIED)) {
+            warn(operation, failure);
+            return Problem.of(
+                    Code.REPLY_LOST,
+                    Outcome.APPLIED,
+                    "The command was applied, but its reply is not available. Do not send it again.");
+        } else if (failure instanceof OutcomeUnknownException) {
+            return unknown();
+        }
+        warn(operation, failure);
+        return Problem.of(Code.FAILED, reached, "The request failed." + SEE_LOG);
+    }
+
+    private Problem rejected(NotAppliedException.Rejected rejected, Operation operation) {
+        if (rejected instanceof NotAppliedException.FoldThrew) {
+            return Problem.of(Code.FAILED, Outcome.REJECTED, "The command failed and changed nothing." + SEE_LOG);
+        } else if (rejected instanceof NotAppliedException.KeyReused) {
+            return Problem.of(
+                    Code.KEY_REUSED,
+                    Outcome.REJECTED,
+                    "This Idempotency-Key was already used for a request with other contents. Check what that request"
+                            + " did before you send this one with a new key.");
+        }
+        Problem problem = Problem.of(Code.REJECTED, Outcome.REJECTED, rejected.reason());
+        Operation.Output declared = operation.rejection();
+        Optional<?> value = declared == null
+                ? Optional.empty()
+                : rejected.value(declared.type().getErasedType());
+        if (declared == null || value.isEmpty()) {
+            return problem;
+        }
+        try {
+            return problem.withRejection(
+                    new String(StrictJson.write(declared.shape(), value.get()), StandardCharsets.UTF_8));
+        } catch (IOException unwritable) {
+            warn(operation, unwritable);
+            return problem;
+        }
+    }
+
+    private Problem notApplied(NotAppliedException failure, Operation operation, Outcome outcome) {
+        if (failure instanceof NotAppliedException.Overloaded overloaded) {
+            long seconds = Math.max(1, (overloaded.retryAfter().toMillis() + 999) / 1000);
+            return retry(Code.OVERLOADED, outcome, "The service is overloaded.")
+                    .withHeader(Problem.RETRY_AFTER, String.valueOf(seconds));
+        } else if (failure instanceof NotAppliedException.TooLarge) {
+            return Problem.of(Code.TOO_LARGE, outcome, String.valueOf(failure.getMessage()));
+        } else if (failure instanceof NotAppliedException.QueryFailed) {
+            warn(operation, failure);
+            return Problem.of(Code.FAILED, outcome, "The query failed." + SEE_LOG);
+        } else if (failure instanceof NotAppliedException.Unsupported) {
+            warn(operation, failure);
+            return Problem.of(Code.UNSUPPORTED, outcome, "The service cannot process this request." + SEE_LOG);
+        } else if (failure instanceof NotAppliedException.Closed) {
+            warn(operation, failure);
+            return retry(Code.UNAVAILABLE, outcome, "This node does not serve the request now.");
+        }
+        return retry(Code.UNAVAILABLE, outcome, "No leader answered in time.");
+    }
+
+    private static Problem retry(Code code, Outcome outcome, String cause) {
+        return Problem.of(
+                code,
+                outcome,
+                cause
+                        + (outcome == Outcome.APPLIED
+                                ? " The command was applied, but the wait has ended." + SAME_KEY
+                                : " This attempt had no effect. Retry, on any node."));
+    }
+
+    private static Problem unknown() {
+        return Problem.of(
+                Code.OUTCOME_UNKNOWN,
+                Outcome.UNKNOWN,
+                "The command may have been applied, or may still be." + SAME_KEY
+                        + " Without a key, a retry can apply it twice.");
+    }
+
+    /** Callers can repeat a request that fails, so this logs once a second at most. */
+    private void warn(Operation operation, Throwable failure) {
+        long last = lastWarningNanos.get();
+        long now = System.nanoTime();
+        if (now - last >= WARNING_INTERVAL_NANOS && lastWarningNanos.compareAndSet(last, now)) {
+            LOG.warn("[{}] an HTTP request failed path=/{}", group, operation.name(), failure);
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.murmuration.http;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.http.javadsl.ConnectionContext;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.javadsl.ServerBuilder;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.japi.function.Function;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An {@link HttpApi} that listens on its own port. The ActorSystem's shutdown stops it before the groups. Thread-safe.
+ *
+ * @since 0.3.0
+ */
+public final class HttpServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+    private static final String PEKKO = "pekko.http.server.";
+
+    /** For sending the responses of the requests that the end of the grace period has aborted. */
+    private static final Duration LAST_WRITES = Duration.ofMillis(250);
+
+    private final Endpoint endpoint;
+    private final Connections connections;
+    private final ServerBinding binding;
+    private final URI uri;
+    private final Cancellable shutdownTask;
+    private @Nullable CompletionStage<Done> stopped;
+
+    private HttpServer(Definition api, Endpoint endpoint, Connections connections, ServerBinding binding) {
+        this.connections = connections;
+        this.endpoint = endpoint;
+        this.binding = binding;
+        String host = api.settings().host();
+        uri = URI.create((api.settings().tls().isPresent() ? "https://" : "http://")
+                + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":"
+                + binding.localAddress().getPort());
+        shutdownTask = CoordinatedShutdown.get(api.system())
+                .addCancellableTask(CoordinatedShutdown.PhaseServiceRequestsDone(), "murmuration-http", this::drain);
+    }
+
+    static HttpServer start(Definition api, @Nullable Route others) {
+        HttpSettings settings = api.settings();
+        Endpoint endpoint = new Endpoint(api);
+        ServerBuilder builder = Http.get(api.system())
+                .newServerAt(settings.host(), settings.port())
+                .withSettings(pekkoSettings(api, others != null));
+        if (settings.tls().isPresent()) {
+            builder = builder.enableHttps(
+                    ConnectionContext.httpsServer(new ServerTls(settings.tls().get())::newEngine));
+        }
+        Function<HttpRequest, CompletionStage<HttpResponse>> rest =
+                others == null ? null : others.handler(api.system());
+        Connections connections = new Connections();
+        ServerBinding binding;
+        try {
+            binding = builder.bindFlow(Flow.fromGraph(connections).mapAsync(1, request -> {
+                        String path = request.getUri().getPathString();
+                        return rest == null || endpoint.serves(path)
+                                ? endpoint.handle(request, path)
+                                : rest.apply(request);
+                    }))
+                    .toCompletableFuture()
+                    .join();
+        } catch (CompletionException failed) {
+            throw new IllegalStateException(
+                    "The HTTP API cannot listen on " + settings.host() + ":" + settings.port()
+                            + ". Choose a free port, and an address of this machine (murmuration.http.port and host).",
+                    failed.getCause());
+        }
+        HttpServer server = new HttpServer(api, endpoint, connections, binding);
+        announce(api, server.uri);
+        return server;
+    }
+
+    private static ServerSettings pekkoSettings(Definition api, boolean hasOtherRoutes) {
+        HttpSettings settings = api.settings();
+        Config config = api.system().settings().config();
+        Map<String, Object> own = new HashMap<>();
+        own.put("pipelining-limit", 2);
+        // The rest are for idle connections, and for those that are told of an overload.
+        int connections = 2 * (settings.requestsMax() + settings.waitersMax());
+        own.put("max-connections", Math.max(connections, config.getInt(PEKKO + "max-connections")));
+        own.put("backlog", Math.max(1024, config.getInt(PEKKO + "backlog")));
+        // A body, a command, a wait and a query, in one request.
+        own.put("idle-timeout", (2 * settings.askTimeout().toSeconds() + settings.waitSecondsMax() + 30) + " s");
+        own.put("parsing.max-uri-length", 8192);
+        // These would log a caller's headers, tokens included.
+        own.put("parsing.illegal-header-warnings", false);
+        own.put("parsing.error-logging-verbosity", "simple");
+        // Pekko's 503 would claim that the request had no effect.
+        own.put("termination-deadline-exceeded-response.status", 504);
+        if (!hasOtherRoutes) {
+            own.put("request-timeout", "infinite");
+        }
+        return ServerSettings.create(
+                ConfigFactory.parseMap(own).atPath("pekko.http.server").withFallback(config));
+    }
+
+    private static void announce(Definition api, URI uri) {
+        String group = api.client().group();
+        LOG.info("[{}] serving the HTTP API url={}", group, uri);
+        if (OriginGuard.isLoopback(api.settings().host())) {
+            return;
+        }
+        if (api.access().authenticator() == null) {
+            LOG.warn(
+                    "[{}] Anyone who can reach {} can call the HTTP API. Set murmuration.http.tokens-file.",
+                    group,
+                    uri);
+        } else if (api.settings().tls().isEmpty()) {
+            LOG.warn("[{}] Credentials reach {} in plaintext. Set murmuration.http.tls.", group, uri);
+        }
+    }
+
+    /** {@return the port, which the operating system has chosen if the setting is 0} */
+    public int port() {
+        return binding.localAddress().getPort();
+    }
+
+    /** {@return the scheme, the configured host and the port, such as {@code http://127.0.0.1:8080}} */
+    public URI uri() {
+        return uri;
+    }
+
+    /**
+     * Closes the port and ends all waits with the status 503. Other requests get three quarters of the timeout of
+     * Pekko's shutdown phase {@code service-requests-done} to finish. The group keeps running.
+     *
+     * @return a stage that completes when the connections are closed
+     */
+    public CompletionStage<Done> stop() {
+        shutdownTask.cancel();
+        return drain();
+    }
+
+    private synchronized CompletionStage<Done> drain() {
+        if (stopped == null) {
+            long limitMillis = endpoint.grace().plus(LAST_WRITES).toMillis();
+            CompletableFuture<?> unbound = binding.unbind().toCompletableFuture();
+            // Pekko fails or never answers if the ActorSystem has terminated, which has closed the connections.
+            stopped = CompletableFuture.allOf(unbound, endpoint.drain(), connections.close())
+                    .orTimeout(limitMillis, TimeUnit.MILLISECONDS)
+                    .handle((closed, late) -> {
+                        if (late != null) {
+                            var unused = binding.terminate(Duration.ZERO);
+                        }
+                        return Done.getInstance();
+                    })
+                    .minimalCompletionStage();
+        }
+        return stopped;
+    }
+
+    /** Calls {@link #stop}, and waits for it. */
+    @Override
+    public void close() {
+        stop().toCompletableFuture().join();
+    }
+}

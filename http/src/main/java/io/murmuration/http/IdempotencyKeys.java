@@ -1,0 +1,56 @@
+package io.murmuration.http;
+
+import io.murmuration.machine.Keys;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
+
+/**
+ * Derives a group's idempotency key from a caller's. The result is stored, and all nodes must derive the same, so the
+ * formula never changes.
+ */
+final class IdempotencyKeys {
+    static final String HEADER = "Idempotency-Key";
+
+    /**
+     * No header can hold this control character, so not even a route that passes its callers' keys to the group
+     * unchanged can produce a key of this API.
+     */
+    private static final String PREFIX = "\u001fhttp:";
+
+    private static final int HASH_BYTES = 24;
+
+    private IdempotencyKeys() {}
+
+    /** Throws a {@link Refusal} if the key is invalid. */
+    static String scoped(String caller, String key) {
+        if (key.isEmpty() || key.length() > Keys.LENGTH_MAX || !isPrintableAscii(key)) {
+            throw new Refusal(
+                    Problem.Code.INVALID,
+                    "The " + HEADER + " must have 1 to " + Keys.LENGTH_MAX + " printable ASCII characters. Choose a new"
+                            + " key, such as a UUID, for each request, and keep it for retries.");
+        }
+        // The key has no line feed, so two different pairs never give the same text.
+        byte[] hash = sha256(key + "\n" + caller);
+        return PREFIX + Base64.getUrlEncoder().encodeToString(Arrays.copyOf(hash, HASH_BYTES));
+    }
+
+    private static boolean isPrintableAscii(String key) {
+        for (int at = 0; at < key.length(); at++) {
+            if (key.charAt(at) < ' ' || key.charAt(at) > '~') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    static byte[] sha256(String text) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("This JDK lacks SHA-256, which every JDK must provide.", impossible);
+        }
+    }
+}

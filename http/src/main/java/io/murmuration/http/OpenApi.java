@@ -1,0 +1,244 @@
+package io.murmuration.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.http.json.QueryParameters;
+import io.murmuration.http.json.RecordShape;
+import io.murmuration.http.json.Schemas;
+import io.murmuration.http.json.Types;
+import io.murmuration.machine.Keys;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the OpenAPI 3.1 document of an API. The same definition gives the same text on every node. */
+final class OpenApi {
+    private static final String PROBLEM = "Problem";
+    private static final String JSON = "application/json";
+    private static final String PROBLEM_JSON = "application/problem+json";
+    private static final Pattern WORD = Pattern.compile("-(.)");
+    private static final String CONVENTIONS = "64-bit integers and decimals are JSON strings. Errors are RFC 9457"
+            + " problems, whose `outcome` tells whether a command took effect. Retry 503 and 504 on any node, with the"
+            + " same `Idempotency-Key`.";
+
+    private final Definition api;
+    private final Schemas schemas;
+    private final Set<String> operationIds = new HashSet<>();
+
+    private OpenApi(Definition api) {
+        this.api = api;
+        this.schemas = new Schemas(api.catalog().shapes(), Set.of(PROBLEM));
+    }
+
+    static String of(Definition api) {
+        return new OpenApi(api).document().toPrettyString();
+    }
+
+    private ObjectNode document() {
+        ObjectNode document = object().put("openapi", "3.1.0");
+        document.putObject("info")
+                .put("title", api.client().group())
+                .put("version", "1")
+                .put("description", CONVENTIONS);
+        // Relative to the document, so that it holds under any prefix and behind a proxy.
+        document.putArray("servers").addObject().put("url", ".");
+        ArrayNode security = document.putArray("security");
+        ObjectNode paths = document.putObject("paths");
+        for (Operation operation : api.catalog().operations()) {
+            boolean command = operation.kind().isCommand();
+            paths.putObject("/" + operation.name())
+                    .set(command ? "post" : "get", command ? command(operation) : query(operation));
+            if (!command) {
+                paths.putObject("/" + operation.name() + Endpoint.EVENTS).set("get", events(operation));
+            }
+        }
+        ObjectNode components = document.putObject("components");
+        components.set("schemas", schemas.definitions(paths).set(PROBLEM, problemSchema()));
+        if (api.access().bearer()) {
+            components.putObject("securitySchemes").set("bearer", typed("http").put("scheme", "bearer"));
+            security.addObject().putArray("bearer");
+        }
+        return document;
+    }
+
+    private ObjectNode command(Operation operation) {
+        ObjectNode post = start(operation, "");
+        ArrayNode parameters = post.putArray("parameters");
+        parameters.add(parameter(
+                IdempotencyKeys.HEADER,
+                "header",
+                "A new value for each command. Repeats with it get the first result, and are not applied again.",
+                typed("string").put("minLength", 1).put("maxLength", Keys.LENGTH_MAX)));
+        if (operation.kind() == Operation.Kind.COMMAND_WHEN) {
+            parameters.add(waitParameter(operation, "How long to hold the command back while it would find nothing."));
+        } else if (operation.kind() == Operation.Kind.COMMAND_THEN_AWAIT) {
+            parameters.add(waitParameter(operation, "How long to wait for the result, after the command is applied."));
+        }
+        post.putObject("requestBody")
+                .put("required", true)
+                .set("content", content(JSON, schemas.of(Types.of(operation.type()))));
+        ObjectNode responses = success(post, operation);
+        JsonNode rejected = Schemas.reference(PROBLEM);
+        if (operation.rejection() != null) {
+            ObjectNode typed = typed("object");
+            typed.putObject("properties")
+                    .set("rejection", schemas.of(operation.rejection().type()));
+            rejected = object().set("allOf", post.arrayNode().add(rejected).add(typed));
+        }
+        response(responses, "409", "The command was rejected.").set("content", content(PROBLEM_JSON, rejected));
+        problem(responses, "410", "The command was applied, but its reply is not available.");
+        problem(responses, "422", "The Idempotency-Key was used for another request, or the request is unsupported.");
+        retryAfter(problem(responses, "504", "The outcome is unknown. Retry with the same Idempotency-Key."));
+        addCommonProblems(responses);
+        return post;
+    }
+
+    private ObjectNode query(Operation operation) {
+        ObjectNode get = start(operation, "");
+        ArrayNode parameters = fields(get, operation);
+        ObjectNode responses = success(get, operation);
+        if (operation.kind().hasCondition()) {
+            parameters.add(waitParameter(operation, "How long to wait for the expected answer."));
+        } else {
+            parameters.add(waitParameter(
+                    operation, "Asks for an ETag. With If-None-Match, how long to wait for another answer."));
+            parameters.add(parameter("If-None-Match", "header", "The ETag of the last answer.", typed("string")));
+            header((ObjectNode) responses.elements().next(), "ETag", "The answer's version.", typed("string"));
+            response(responses, "304", "The answer has not changed.");
+        }
+        addCommonProblems(responses);
+        return get;
+    }
+
+    private ObjectNode events(Operation operation) {
+        ObjectNode get = start(operation, "Events")
+                .put("summary", "Follow " + operation.type().getSimpleName());
+        fields(get, operation)
+                .add(parameter(
+                        EventStream.LAST_ID, "header", "The id of the last event, to skip it.", typed("string")));
+        ObjectNode responses = get.putObject("responses");
+        Operation.Output reply = operation.reply();
+        response(responses, "200", "An event with the answer as its data, now and after each change.")
+                .set("content", content("text/event-stream", reply == null ? typed("null") : schemas.of(reply.type())));
+        addCommonProblems(responses);
+        return get;
+    }
+
+    private ObjectNode start(Operation operation, String suffix) {
+        String id =
+                WORD.matcher(operation.name()).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT)) + suffix;
+        while (!operationIds.add(id)) {
+            id += "_";
+        }
+        ObjectNode started =
+                object().put("operationId", id).put("summary", operation.type().getSimpleName());
+        started.putArray("tags").add(operation.kind().isCommand() ? "commands" : "queries");
+        return described(started, Schemas.descriptionOf(operation.type()));
+    }
+
+    private ArrayNode fields(ObjectNode get, Operation operation) {
+        ArrayNode parameters = get.putArray("parameters");
+        for (RecordShape.Component component : operation.request().components()) {
+            ObjectNode parameter = parameter(
+                            component.name(), "query", Schemas.descriptionOf(component), schemas.ofPresent(component))
+                    .put("required", component.isRequired() && !QueryParameters.isRepeated(component.shape()));
+            if (QueryParameters.isJson(component.shape())) {
+                parameter.set("content", content(JSON, parameter.remove("schema")));
+            }
+            parameters.add(parameter);
+        }
+        return parameters;
+    }
+
+    private ObjectNode waitParameter(Operation operation, String description) {
+        int max = api.settings().waitSecondsMax();
+        ObjectNode seconds = typed("integer").put("minimum", 0).put("maximum", max);
+        if (operation.kind().hasCondition()) {
+            seconds.put("default", max);
+        }
+        return parameter(Endpoint.WAIT, "query", description + " In seconds.", seconds);
+    }
+
+    private ObjectNode success(ObjectNode described, Operation operation) {
+        ObjectNode responses = described.putObject("responses");
+        Operation.Output reply = operation.reply();
+        if (reply == null) {
+            response(responses, "204", "Done.");
+        } else {
+            String atTimeout = operation.kind().hasCondition() ? ", also if the wait has timed out." : ".";
+            response(responses, "200", "The reply" + atTimeout).set("content", content(JSON, schemas.of(reply.type())));
+        }
+        return responses;
+    }
+
+    private void addCommonProblems(ObjectNode responses) {
+        problem(responses, "400", "The request is invalid.");
+        if (api.access().authenticator() != null) {
+            problem(responses, "401", "The credentials are missing or wrong.");
+        }
+        retryAfter(problem(responses, "503", "The service is overloaded or unavailable. Retry on any node."));
+        problem(responses, "default", "Another problem.");
+    }
+
+    private static ObjectNode problemSchema() {
+        ObjectNode schema = typed("object");
+        ObjectNode properties = schema.putObject("properties");
+        ObjectNode type = typed("string");
+        Stream.of(Problem.Code.values()).map(Problem.Code::uri).forEach(type.putArray("examples")::add);
+        ObjectNode outcome = described(typed("string"), "What this attempt did to the state.");
+        Stream.of(Problem.Outcome.values()).map(Problem.Outcome::text).forEach(outcome.putArray("enum")::add);
+        properties.set("type", type);
+        properties.set("title", typed("string"));
+        properties.set("status", typed("integer"));
+        properties.set("detail", typed("string"));
+        properties.set("outcome", outcome);
+        properties.fieldNames().forEachRemaining(schema.putArray("required")::add);
+        properties.set("field", described(typed("string"), "The JSON pointer of the invalid value."));
+        return schema;
+    }
+
+    private static ObjectNode problem(ObjectNode responses, String status, String description) {
+        return response(responses, status, description)
+                .set("content", content(PROBLEM_JSON, Schemas.reference(PROBLEM)));
+    }
+
+    private static void retryAfter(ObjectNode response) {
+        header(response, Problem.RETRY_AFTER, "Seconds until a retry.", typed("integer"));
+    }
+
+    private static void header(ObjectNode response, String name, String description, JsonNode schema) {
+        described(response.putObject("headers").putObject(name), description).set("schema", schema);
+    }
+
+    private static ObjectNode response(ObjectNode responses, String status, String description) {
+        return described(responses.putObject(status), description);
+    }
+
+    private static ObjectNode parameter(String name, String place, @Nullable String description, JsonNode schema) {
+        return described(object().put("name", name).put("in", place), description)
+                .set("schema", schema);
+    }
+
+    private static ObjectNode content(String mediaType, JsonNode schema) {
+        ObjectNode content = object();
+        content.putObject(mediaType).set("schema", schema);
+        return content;
+    }
+
+    private static ObjectNode described(ObjectNode node, @Nullable String description) {
+        return description == null ? node : node.put("description", description);
+    }
+
+    private static ObjectNode typed(String type) {
+        return object().put("type", type);
+    }
+
+    private static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+}

@@ -1,0 +1,112 @@
+package io.murmuration.http.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parameters of a URL, as the fields of a record. A scalar is written without quotes, a list of scalars as a
+ * repeated parameter, and anything else as JSON. Not thread-safe.
+ */
+public final class QueryParameters {
+    private final Map<String, List<String>> values = new LinkedHashMap<>();
+
+    /** Pekko HTTP's own parser would replace malformed UTF-8 instead of refusing it. */
+    public QueryParameters(String rawQuery) {
+        for (String pair : rawQuery.isEmpty() ? new String[0] : rawQuery.split("&", -1)) {
+            int equals = pair.indexOf('=');
+            if (!pair.isEmpty()) {
+                values.computeIfAbsent(decode(equals < 0 ? pair : pair.substring(0, equals)), name -> new ArrayList<>())
+                        .add(equals < 0 ? "" : decode(pair.substring(equals + 1)));
+            }
+        }
+    }
+
+    private static String decode(String raw) {
+        try {
+            return StrictJson.decode(
+                    StandardCharsets.ISO_8859_1.encode(URLDecoder.decode(raw, StandardCharsets.ISO_8859_1)));
+        } catch (IllegalArgumentException malformed) {
+            throw new InvalidInput("has a URL in which a % is not followed by two hexadecimal digits.");
+        }
+    }
+
+    /** Removes a parameter that is not a field, and returns its number. */
+    public OptionalInt takeNumber(String name, int max) {
+        List<String> given = values.remove(name);
+        if (given == null) {
+            return OptionalInt.empty();
+        }
+        if (given.size() != 1 || !given.get(0).matches("[0-9]{1,9}") || Integer.parseInt(given.get(0)) > max) {
+            throw new InvalidInput("has " + name + "=" + InvalidInput.shorten(String.join(",", given))
+                    + " in its URL. Give one whole number from 0 to " + max + ".");
+        }
+        return OptionalInt.of(Integer.parseInt(given.get(0)));
+    }
+
+    public void requireNone() {
+        if (!values.isEmpty()) {
+            throw new InvalidInput("has the unknown parameter "
+                    + InvalidInput.shorten(values.keySet().iterator().next())
+                    + " in its URL. A command's fields belong in the JSON body.");
+        }
+    }
+
+    public Object read(RecordShape record) {
+        ObjectNode fields = JsonNodeFactory.instance.objectNode();
+        values.forEach((name, texts) -> {
+            Shape shape = record.component(name).shape();
+            try {
+                fields.set(name, toJson(shape, texts));
+            } catch (InvalidInput invalid) {
+                throw invalid.inside(name);
+            }
+        });
+        for (RecordShape.Component component : record.components()) {
+            if (component.isRequired() && isRepeated(component.shape()) && !fields.has(component.name())) {
+                fields.putArray(component.name());
+            }
+        }
+        return record.read(fields);
+    }
+
+    private static JsonNode toJson(Shape shape, List<String> texts) {
+        Shape element = repeatedElement(shape);
+        if (element != null) {
+            ArrayNode array = JsonNodeFactory.instance.arrayNode();
+            texts.forEach(text -> array.add(element.fromText(text)));
+            return array;
+        }
+        if (texts.size() > 1) {
+            throw new InvalidInput("occurs more than once.");
+        }
+        return shape.fromText(texts.get(0));
+    }
+
+    /** Whether a parameter of this shape occurs once for each element. */
+    public static boolean isRepeated(Shape shape) {
+        return repeatedElement(shape) != null;
+    }
+
+    /** Whether a parameter of this shape holds JSON. */
+    public static boolean isJson(Shape shape) {
+        return !(present(shape) instanceof Scalar) && !isRepeated(shape);
+    }
+
+    private static @Nullable Shape repeatedElement(Shape shape) {
+        return present(shape) instanceof ListShape list && list.element() instanceof Scalar element ? element : null;
+    }
+
+    private static Shape present(Shape shape) {
+        return shape instanceof OptionalShape optional ? optional.content() : shape;
+    }
+}

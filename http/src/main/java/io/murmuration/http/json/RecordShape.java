@@ -1,0 +1,103 @@
+package io.murmuration.http.json;
+
+import com.fasterxml.classmate.ResolvedType;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A record: a JSON object with a field for each component, and no others. */
+public final class RecordShape implements Shape {
+    /** {@code nullable} is true for a component with an annotation named Nullable. */
+    public record Component(String name, ResolvedType type, Shape shape, boolean nullable, Method accessor) {
+        public boolean isRequired() {
+            return !nullable && !(shape instanceof OptionalShape);
+        }
+    }
+
+    private final Constructor<?> constructor;
+
+    /** Filled after construction, because a component can refer to this shape. */
+    private final Map<String, Component> components = new LinkedHashMap<>();
+
+    RecordShape(Constructor<?> constructor) {
+        this.constructor = constructor;
+    }
+
+    void add(Component component) {
+        components.put(component.name(), component);
+    }
+
+    public Collection<Component> components() {
+        return components.values();
+    }
+
+    /** The component with this name, or an {@link InvalidInput} that lists the known ones. */
+    Component component(String name) {
+        Component component = components.get(name);
+        if (component == null) {
+            String known =
+                    components.isEmpty() ? "There are no fields." : "The fields are " + components.keySet() + ".";
+            throw new InvalidInput("is unknown. " + known).inside(name);
+        }
+        return component;
+    }
+
+    @Override
+    public Object read(JsonNode json) {
+        if (!json.isObject()) {
+            throw InvalidInput.expected("an object", json);
+        }
+        json.fieldNames().forEachRemaining(this::component);
+        @Nullable Object[] values = new Object[components.size()];
+        int index = 0;
+        for (Component component : components.values()) {
+            try {
+                values[index++] = read(component, json.get(component.name()));
+            } catch (InvalidInput invalid) {
+                throw invalid.inside(component.name());
+            }
+        }
+        try {
+            return constructor.newInstance(values);
+        } catch (InvocationTargetException refused) {
+            throw InvalidInput.refusedBy(Objects.requireNonNullElse(refused.getCause(), refused));
+        } catch (ReflectiveOperationException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private static @Nullable Object read(Component component, @Nullable JsonNode given) {
+        if (given == null && component.isRequired()) {
+            throw new InvalidInput("is missing.");
+        }
+        JsonNode json = given == null ? NullNode.getInstance() : given;
+        return json.isNull() && component.nullable() ? null : component.shape().read(json);
+    }
+
+    @Override
+    public void write(Object value, JsonGenerator out) throws IOException {
+        out.writeStartObject();
+        writeFields(value, out);
+        out.writeEndObject();
+    }
+
+    void writeFields(Object value, JsonGenerator out) throws IOException {
+        for (Component component : components.values()) {
+            out.writeFieldName(component.name());
+            try {
+                component.shape().writeNullable(component.accessor().invoke(value), out);
+            } catch (ReflectiveOperationException thrown) {
+                throw new IOException("The accessor " + component.name() + " threw " + thrown.getCause(), thrown);
+            }
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.murmuration.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
+import io.murmuration.machine.Command;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.pcollections.PMap;
+
+/** The document describes what the server reads and writes, and nothing else. */
+final class OpenApiTest {
+    private static final String STORE = "/paths/~1store/post";
+    private static final String JSON = "/content/application~1json/schema";
+
+    private final HttpApi api = TestNode.api("").bearerTokens(Optional::of);
+
+    sealed interface Result<T> {}
+
+    record Success<T>(T value) implements Result<T> {}
+
+    record Problem(String text) {}
+
+    record Point(PMap<String, Everything.Point> others) {}
+
+    record Generic(List<? extends Problem> problems) implements Command<Result<Point>> {}
+
+    @Test
+    void realResponsesMatchTheirSchemas() throws IOException {
+        String token = "Authorization: Bearer alice";
+        String store = "{\"name\":\"schema\",\"value\":" + Everything.JSON + "}";
+        String problem = "/content/application~1problem+json/schema";
+        try (HttpServer server = api.bind()) {
+            JsonNode document = Wire.get(server.port(), "/openapi.json").json();
+            String stored = Wire.post(server.port(), "/store", store, token).body();
+            String rejected = Wire.post(server.port(), "/add", Wire.add("none", -1), token)
+                    .body();
+            String invalid = Wire.post(server.port(), "/add", "{}", token).body();
+
+            assertThat(errors(document, STORE + "/requestBody" + JSON, store)).isEmpty();
+            assertThat(errors(document, STORE + "/responses/200" + JSON, stored))
+                    .isEmpty();
+            assertThat(errors(document, "/paths/~1add/post/responses/409" + problem, rejected))
+                    .isEmpty();
+            assertThat(errors(document, "/paths/~1add/post/responses/409" + problem, rejected.replace("\"0\"", "0")))
+                    .isNotEmpty();
+            assertThat(errors(document, "/paths/~1add/post/responses/400" + problem, invalid))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void theSchemaRefusesWhatTheServerRefuses() throws IOException {
+        JsonNode document = Wire.JSON.readTree(api.openApi());
+        String[][] edits = {
+            {"\"9007199254740993\"", "9007199254740993"},
+            {"\"0.10\"", "0.10"},
+            {"\"flag\":true,", ""},
+            {"\"flag\":true", "\"flag\":null"},
+            {"\"flag\":true", "\"flag\":true,\"more\":1"},
+            {"-128", "-129"},
+            {"\"type\":\"Point\",", ""},
+            {"\"maybe\":{", "\"maybe\":{\"type\":\"Point\","},
+            {"GREEN", "BLUE"},
+            {"\"b\",\"a\"", "\"a\",\"a\""}
+        };
+        for (String[] edit : edits) {
+            assertThat(errors(document, STORE + "/responses/200" + JSON, Everything.JSON.replace(edit[0], edit[1])))
+                    .as(edit[1])
+                    .isNotEmpty();
+        }
+    }
+
+    @Test
+    void describesOnlyWhatIsNamed() throws IOException {
+        String text = api.openApi();
+        JsonNode document = Wire.JSON.readTree(text);
+
+        assertThat(text).doesNotContain("SecretReset", "secret-reset", "Change", "io.murmuration");
+        assertThat(text).contains("Adds to a counter.", "The counter.").isEqualTo(api.openApi());
+        assertThat(document.findValuesAsText("operationId")).contains("add", "valueOf", "valueOfEvents");
+        assertThat(document.at("/components/securitySchemes/bearer/scheme").asText())
+                .isEqualTo("bearer");
+        assertThat(document.findValuesAsText("$ref"))
+                .allMatch(reference -> document.at(reference.substring(1)).isObject());
+    }
+
+    @Test
+    void typesWithOneNameGetTheirOwnSchemas() throws IOException {
+        JsonNode document = Wire.JSON.readTree(
+                TestNode.empty(TestNode.COUNTERS, "").command(Generic.class).openApi());
+        String post = "/paths/~1generic/post";
+
+        assertThat(errors(document, post + "/requestBody" + JSON, "{\"problems\":[{\"text\":\"a\"}]}"))
+                .isEmpty();
+        assertThat(errors(
+                        document,
+                        post + "/responses/200" + JSON,
+                        "{\"type\":\"Success\",\"value\":{\"others\":{\"a\":{\"x\":1,\"y\":2}}}}"))
+                .isEmpty();
+    }
+
+    @Test
+    void thePageNeedsOnlyFilesOfThisServer() throws IOException {
+        try (HttpServer server = api.bind()) {
+            Wire.Reply page = Wire.get(server.port(), "/docs/");
+            List<String> files = Pattern.compile("(?:src|href)=\"([\\w.-]+)\"")
+                    .matcher(page.body())
+                    .results()
+                    .map(match -> match.group(1))
+                    .toList();
+
+            assertThat(page.headers().get("Content-Security-Policy")).startsWith("default-src 'self'");
+            assertThat(files).hasSize(3);
+            for (String file : files) {
+                assertThat(Wire.get(server.port(), "/docs/" + file).status()).isEqualTo(200);
+            }
+        }
+    }
+
+    private static List<?> errors(JsonNode document, String pointer, String value) throws IOException {
+        ObjectNode schema = document.at(pointer).deepCopy();
+        schema.set("components", document.get("components"));
+        return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
+                .getSchema(schema)
+                .validate(Wire.JSON.readTree(value));
+    }
+}
