@@ -72,7 +72,7 @@ public final class GroupSlot {
     /** Starts a wait like a {@link #call}. A switch repeats it on the new route, and cancelling the result ends it. */
     public <R> CompletableFuture<R> await(
             Duration timeout, BiFunction<GroupClient, Duration, CompletionStage<R>> request) {
-        return routes.await(timeout, request);
+        return RoutedWait.start(routes, blocking, timeout, request);
     }
 
     /** Makes exactly these nodes the voters, as {@link Membership#set} does. */

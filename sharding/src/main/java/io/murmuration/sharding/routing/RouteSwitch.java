@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -26,9 +25,6 @@ final class RouteSwitch {
 
     /** How often a call is resubmitted, so that it fails if every new route is closed too. */
     private static final int RESUBMISSIONS_MAX = 8;
-
-    /** A long request that was interrupted after this time had a working route, so the count starts again. */
-    private static final long WORKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** How many batches of held calls are sent before new calls may overtake them. */
     private static final int BATCHES_MAX = 16;
@@ -61,38 +57,7 @@ final class RouteSwitch {
 
     <R> CompletionStage<R> submit(
             Duration timeout, boolean admin, BiFunction<GroupClient, Duration, CompletionStage<R>> request) {
-        return submit(new RoutedCall<>(timeout, request, admin), timeout);
-    }
-
-    /** Like an admin request, a wait may be long and can be repeated, so it does not hold up a switch. */
-    <R> CompletableFuture<R> await(Duration timeout, BiFunction<GroupClient, Duration, CompletionStage<R>> request) {
-        AtomicReference<@Nullable CompletableFuture<R>> attempt = new AtomicReference<>();
-        CompletableFuture<R> result = new CompletableFuture<>();
-        Runnable cancelIfEnded = () -> {
-            CompletableFuture<R> current = attempt.get();
-            if (current != null && result.isDone()) {
-                current.cancel(false);
-            }
-        };
-        BiFunction<GroupClient, Duration, CompletionStage<R>> cancellable = (client, left) -> {
-            CompletableFuture<R> next = request.apply(client, left).toCompletableFuture();
-            attempt.set(next);
-            cancelIfEnded.run();
-            return next;
-        };
-        var unused = submit(new RoutedCall<>(timeout, cancellable, true), timeout)
-                .whenComplete((value, failure) -> {
-                    if (failure == null) {
-                        result.complete(value);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                });
-        unused = result.whenComplete((value, failure) -> cancelIfEnded.run());
-        return result;
-    }
-
-    private <R> CompletionStage<R> submit(RoutedCall<R> call, Duration timeout) {
+        RoutedCall<R> call = new RoutedCall<>(timeout, request, admin);
         Route current = route;
         if (current != null && current.enter()) {
             call.send(current, timeout);
@@ -100,6 +65,10 @@ final class RouteSwitch {
             hold(call);
         }
         return call.result;
+    }
+
+    boolean isClosed() {
+        return closedBecause != null;
     }
 
     private void hold(RoutedCall<?> call) {
@@ -246,7 +215,6 @@ final class RouteSwitch {
         private final boolean admin;
 
         private int resubmissions;
-        private long sentAt;
         /** The failure of an interrupted admin request, which a later refusal must not hide. */
         private @Nullable Throwable unknown;
 
@@ -283,7 +251,6 @@ final class RouteSwitch {
 
         /** The route has counted this call. */
         void send(Route entered, Duration timeout) {
-            sentAt = admin ? scheduler.nanos() : 0;
             CompletionStage<R> stage;
             try {
                 stage = request.apply(entered.client(), timeout);
@@ -321,7 +288,6 @@ final class RouteSwitch {
                     || (!used.isRetired() && replica.get() == used.client())) {
                 return false;
             }
-            resubmissions = admin && scheduler.nanos() - sentAt > WORKED_NANOS ? 0 : resubmissions;
             return ++resubmissions <= RESUBMISSIONS_MAX;
         }
 
