@@ -51,10 +51,6 @@ public final class Waiters {
         remote.drop(watched);
     }
 
-    public boolean isEmpty() {
-        return table.isEmpty();
-    }
-
     /** Adds a waiter, or refuses it. */
     public void start(Waiter waiter, long now) {
         if (closed != null) {

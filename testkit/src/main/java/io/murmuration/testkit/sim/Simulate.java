@@ -65,6 +65,12 @@ final class Simulate implements Callable<Integer> {
     private int callers = 4;
 
     @Option(
+            names = "--waiters",
+            paramLabel = "N",
+            description = "Callers that wait for changes, with SHARDS (default: 0).")
+    private int waiters;
+
+    @Option(
             names = "--groups",
             paramLabel = "N",
             description = "Number of groups on the same nodes (default: 1, or 2 to 4 in a quarter of the runs).")
@@ -140,6 +146,7 @@ final class Simulate implements Callable<Integer> {
         try {
             SimulatedCluster<?> cluster = plain.nodes(nodes)
                     .callers(callers)
+                    .waiters(waiters)
                     .lasting(Duration.ofSeconds(seconds != null ? seconds : machine == BuiltInMachine.SHARDS ? 30 : 10))
                     .syncDelay(Duration.ofMillis(syncDelayMillis))
                     .faults((quiet ? List.<Fault>of() : List.copyOf(faults)).toArray(Fault[]::new));

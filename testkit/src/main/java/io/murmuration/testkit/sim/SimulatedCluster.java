@@ -65,6 +65,7 @@ public final class SimulatedCluster<S> {
     private long seed = 1;
     private int nodes = 5;
     private int callers = 4;
+    private int waiters;
     /** Zero lets the seed choose. */
     private int groups;
 
@@ -98,6 +99,7 @@ public final class SimulatedCluster<S> {
         copy.seed = seed;
         copy.nodes = nodes;
         copy.callers = callers;
+        copy.waiters = waiters;
         copy.groups = groups;
         copy.faults = faults;
         copy.lasting = lasting;
@@ -224,6 +226,21 @@ public final class SimulatedCluster<S> {
     public SimulatedCluster<S> callers(int count) {
         require(count >= 1, "A simulation needs at least 1 caller, not " + count + ".");
         return changed(copy -> copy.callers = count);
+    }
+
+    /**
+     * Adds callers that wait for changes of a sharded service, and checks what they see. They use queries of the
+     * simulator, so this tests Murmuration more than the application. The default is none.
+     *
+     * @param count 0 or more
+     * @return a copy with that many waiting callers
+     * @throws IllegalArgumentException if the count is negative, or this is not a sharded service
+     * @since 0.3.0
+     */
+    public SimulatedCluster<S> waiters(int count) {
+        require(count >= 0, "The number of waiters must not be negative, but is " + count + ".");
+        require(count == 0 || service != null, "Only a sharded service is simulated with waiters.");
+        return changed(copy -> copy.waiters = count);
     }
 
     /**
@@ -435,6 +452,7 @@ public final class SimulatedCluster<S> {
                         seed,
                         nodes,
                         callers,
+                        waiters,
                         faults,
                         electionTimeout,
                         lasting()),
@@ -529,6 +547,7 @@ public final class SimulatedCluster<S> {
     @Override
     public String toString() {
         return "seed " + seed + ", " + nodes + " nodes, " + callers + " callers, "
+                + (waiters == 0 ? "" : waiters + " waiters, ")
                 + (groups == 0 ? "" : groups + " groups, ") + "faults for " + lasting() + " of "
                 + faults + ", election timeout " + electionTimeout
                 + (syncDelay.isZero() ? "" : ", fsync delay " + syncDelay);

@@ -70,6 +70,11 @@ record Mutant(
         return withFaults(SimulatorTrial.SHARDS + String.join(",", names));
     }
 
+    /** The same, with callers that wait. */
+    Mutant withWaiters(String... names) {
+        return withFaults(SimulatorTrial.WAITERS + String.join(",", names));
+    }
+
     /** Starts the search at this seed, for a bug that few runs expose. */
     Mutant from(long seed) {
         return new Mutant(name, source, breaks, bug, expected, unitTest, faults, seed, groups);

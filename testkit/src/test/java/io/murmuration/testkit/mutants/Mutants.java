@@ -62,6 +62,8 @@ final class Mutants {
         all.addAll(ShardMutants.histories());
         all.addAll(ShardMutants.guards());
         all.addAll(ShardMutants.sentCommands());
+        all.addAll(WaitMutants.safety());
+        all.addAll(WaitMutants.liveness());
         return all;
     }
 }

@@ -20,6 +20,9 @@ public final class SimulatorTrial implements Trial {
     /** The same for the sharded service. */
     static final String SHARDS = "shards:";
 
+    /** The same for that service with waiters. */
+    static final String WAITERS = SHARDS + "waiters:";
+
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final Duration LASTING = Duration.ofSeconds(4);
 
@@ -27,6 +30,7 @@ public final class SimulatorTrial implements Trial {
     private final int groups;
     private final boolean jobs;
     private final boolean shards;
+    private final int waiters;
 
     /**
      * Called by reflection, from another class loader.
@@ -37,12 +41,16 @@ public final class SimulatorTrial implements Trial {
     public SimulatorTrial(String faults, int groups) {
         this.faults = faults.isEmpty()
                 ? EnumSet.range(Fault.LOSS, Fault.HAND_OVER).toArray(Fault[]::new)
-                : Arrays.stream(faults.replace(JOBS, "").replace(SHARDS, "").split(",", -1))
+                : Arrays.stream(faults.replace(JOBS, "")
+                                .replace(WAITERS, "")
+                                .replace(SHARDS, "")
+                                .split(",", -1))
                         .map(Fault::valueOf)
                         .toArray(Fault[]::new);
         this.groups = groups;
         this.jobs = faults.startsWith(JOBS);
         this.shards = faults.startsWith(SHARDS);
+        this.waiters = faults.startsWith(WAITERS) ? 8 : 0;
     }
 
     @Override
@@ -80,6 +88,7 @@ public final class SimulatorTrial implements Trial {
                 .seed(seed)
                 .faults(faults)
                 .nodes(seed % 2 == 0 ? 7 : 5)
+                .waiters(waiters)
                 .run(bank);
     }
 

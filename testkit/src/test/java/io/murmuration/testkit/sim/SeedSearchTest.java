@@ -21,6 +21,7 @@ final class SeedSearchTest {
     private static final long QUICK_SEEDS = 20;
     private static final long EXTENDED_SEEDS = 400;
     private static final long SHARDED_EXTENDED_SEEDS = 40;
+    private static final long WAITERS_EXTENDED_SEEDS = 10;
     private static final long SEEDS = Long.getLong("murmuration.seeds", 2_000);
 
     /** Seed 1 runs the registers, and seed 2 the jobs. */
@@ -88,18 +89,30 @@ final class SeedSearchTest {
     @Test
     @Tag("extended")
     void holdsInAShardedService() throws InterruptedException {
-        searchShards(1, SHARDED_EXTENDED_SEEDS);
+        searchShards(1, SHARDED_EXTENDED_SEEDS, 0);
     }
 
     @Test
     @Tag("slow")
     void holdsInTheRemainingSeedsOfAShardedService() throws InterruptedException {
-        searchShards(SHARDED_EXTENDED_SEEDS + 1, SEEDS / 5);
+        searchShards(SHARDED_EXTENDED_SEEDS + 1, SEEDS / 5, 0);
     }
 
-    private static void searchShards(long first, long last) throws InterruptedException {
+    @Test
+    @Tag("extended")
+    void holdsWithWaiters() throws InterruptedException {
+        searchShards(1, WAITERS_EXTENDED_SEEDS, 8);
+    }
+
+    @Test
+    @Tag("slow")
+    void holdsInTheRemainingSeedsWithWaiters() throws InterruptedException {
+        searchShards(WAITERS_EXTENDED_SEEDS + 1, SEEDS / 10, 8);
+    }
+
+    private static void searchShards(long first, long last, int waiters) throws InterruptedException {
         CommandLine line = Simulate.commandLine();
-        line.parseArgs("--machine", "SHARDS");
+        line.parseArgs("--machine", "SHARDS", "--waiters", String.valueOf(waiters));
         Simulate simulate = line.getCommand();
         SeedRunner runner = new SeedRunner(simulate::run, Runtime.getRuntime().availableProcessors());
 

@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
+import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.StateMachine;
@@ -120,6 +121,11 @@ public interface Environment {
     /** Completes a caller's stage soon, unless the process dies first. */
     default void complete(SimNode node, Runnable completion) {
         throw new UnsupportedOperationException("This environment has no callers with stages.");
+    }
+
+    /** The limits that the waiters of a node's current process share. */
+    default WaitBudget waitBudget(SimNode node) {
+        throw new UnsupportedOperationException("This environment has no callers that wait.");
     }
 
     /** A leader has made its group quiescent. */

@@ -75,6 +75,8 @@ public enum Invariant {
     NAMESAKE_KEEPS_REPLICAS(
             "A process without data replaces neither a running namesake nor, if that is manual, a lost disk."),
     PLACEMENT_SETTLES("After the faults end, the map becomes balanced, matches the groups and stops changing."),
+    TRUE_WAIT("A wait ends only with an answer that satisfies it, at its timeout, or when its service stops."),
+    WAITERS_WAKE("A waiter sees every lasting change, even on a replica that is cut off, and is freed at its end."),
     LAW("Every state satisfies the predicates passed to always(), and no assertion of a handler fails."),
     LIVENESS("After the faults end, a leader is elected, every call completes, and all replicas converge (§5.6).");
 

@@ -16,6 +16,7 @@ import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.gateway.ResultTranslator;
 import io.murmuration.actor.gateway.UsageReporter;
+import io.murmuration.actor.wait.WaitDriver;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Request;
 import io.murmuration.core.model.AdminRequest;
@@ -37,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The gateway of a group that an application has started. Its callers get stages, as from a real node. */
@@ -46,6 +48,7 @@ final class SimApiGateway extends SimGateway {
     private final Placing placing;
     private final ResultTranslator replies;
     private final @Nullable UsageReporter usage;
+    private final WaitDriver waits;
     private final Set<Submitted> unread = new LinkedHashSet<>();
     private final Map<Long, Submitted> pending = new TreeMap<>();
     private final List<Consumer<GroupChange>> watchers = new ArrayList<>();
@@ -67,7 +70,18 @@ final class SimApiGateway extends SimGateway {
             boolean local,
             @Nullable Query<?> query) {}
 
-    /** A request, which is an encoded command, an {@link Order} or a {@link Read}. */
+    /** A wait for a condition or, without one, for another version. */
+    record Wait(
+            Query<?> query,
+            @Nullable Predicate<Object> condition,
+            @Nullable String version) {
+        @Override
+        public String toString() {
+            return "Wait[" + query + ", " + version + "]";
+        }
+    }
+
+    /** A request, which is an encoded command, an admin request, a {@link Read} or a {@link Wait}. */
     private record Submitted(Object what, long askedAt, long deadline, PendingResult result, boolean remote) {
         @Override
         public String toString() {
@@ -83,6 +97,17 @@ final class SimApiGateway extends SimGateway {
                 ? new UsageReporter(
                         this::toGroup, node.group().electionTimeout().toNanos(), nanos())
                 : null;
+        WaitDriver.Context context = new WaitDriver.Context(
+                node.group().name(),
+                node.name(),
+                node.group().electionTimeout(),
+                codec,
+                usage != null
+                        ? null
+                        : (state, index, query) -> reading(query).answer().apply(new Indexed<>(index, state)),
+                Integer.MAX_VALUE,
+                node.environment().waitBudget(node));
+        this.waits = new WaitDriver(context, core, driver, new SimWaits(this, usage));
     }
 
     // ---- for the callers
@@ -206,6 +231,16 @@ final class SimApiGateway extends SimGateway {
     }
 
     private void take(Submitted submitted) {
+        if (submitted.what() instanceof Wait wait) {
+            waits.start(new GatewayMessage.Await(
+                    codec.encode(wait.query()),
+                    wait.condition(),
+                    wait.version(),
+                    submitted.askedAt(),
+                    submitted.deadline(),
+                    submitted.result()));
+            return;
+        }
         Request request = new Request(++lastNumber, submitted.askedAt(), submitted.deadline());
         pending.put(request.number(), submitted);
         if (usage != null) {
@@ -256,6 +291,9 @@ final class SimApiGateway extends SimGateway {
         }
         if (!replicaUp || core.forwardsQueries()) {
             refuse.accept(replicaUp ? NOT_A_VOTER : why);
+            return;
+        }
+        if (waits.serve(wire, query)) {
             return;
         }
         Read asked = reading((Query<?>) codec.decode(query.query()));

@@ -4,13 +4,16 @@ import io.murmuration.GroupAdmin;
 import io.murmuration.MembersView;
 import io.murmuration.Membership;
 import io.murmuration.RemoteClient;
+import io.murmuration.Versioned;
 import io.murmuration.actor.gateway.GatewayMembership;
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +59,19 @@ class SimGroupClient implements RemoteClient, GroupAdmin {
     @Override
     public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
         return gateway.submit(gateway.reading(query), timeout);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the condition receives only answers to this query
+    public <R> CompletableFuture<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout) {
+        return gateway.<R>submit(new SimApiGateway.Wait(query, (Predicate<Object>) condition, null), timeout)
+                .toCompletableFuture();
+    }
+
+    @Override
+    public <R> CompletableFuture<Versioned<R>> awaitChange(Query<R> query, @Nullable String version, Duration timeout) {
+        return gateway.<Versioned<R>>submit(new SimApiGateway.Wait(query, null, version), timeout)
+                .toCompletableFuture();
     }
 
     @Override

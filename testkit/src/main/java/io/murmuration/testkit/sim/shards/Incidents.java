@@ -179,8 +179,7 @@ final class Incidents {
     private void shutDown(SimProcess process) {
         if (process.isUp()) {
             operator.note("shuts " + process.name() + " down");
-            var unused =
-                    process.service().stop().thenRun(() -> simulation.later(0, "", () -> operator.restart(process)));
+            var unused = process.stopService().thenRun(() -> simulation.later(0, "", () -> operator.restart(process)));
         }
     }
 

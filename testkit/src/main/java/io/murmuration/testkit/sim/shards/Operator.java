@@ -73,6 +73,7 @@ final class Operator {
             simulation.trace(process.name() + " dies: " + why);
             process.crash((int) random.between(0, process.host.unsynced()));
             simulation.clients().died(process);
+            simulation.waiters().died(process);
         }
     }
 

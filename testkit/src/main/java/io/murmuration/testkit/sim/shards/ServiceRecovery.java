@@ -373,7 +373,7 @@ final class ServiceRecovery {
                 .toList();
     }
 
-    private static Traced stateOf(SimNode node) {
+    static Traced stateOf(SimNode node) {
         return (Traced) ((ShardState<?>) Objects.requireNonNull(node.machine()).state()).content();
     }
 }

@@ -36,6 +36,7 @@ public record ServiceRun(
         long seed,
         int nodes,
         int callers,
+        int waiters,
         Set<Fault> faults,
         Duration electionTimeout,
         Duration lasting) {}

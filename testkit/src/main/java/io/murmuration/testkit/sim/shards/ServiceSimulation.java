@@ -5,6 +5,7 @@ import io.murmuration.Group;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.NestedStages;
+import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.machine.Command;
@@ -69,6 +70,7 @@ public final class ServiceSimulation implements Environment {
     private final ServiceChecker checker;
     private final ServiceClients clients;
     private final ServiceFaults faults;
+    private final ServiceWaiters waiters;
 
     /** The last one is the second process under a used name. */
     private final List<SimProcess> processes = new ArrayList<>();
@@ -120,6 +122,7 @@ public final class ServiceSimulation implements Environment {
         addProcesses(List.copyOf(names), initial, root.split());
         this.clients = new ServiceClients(this, run, root.split());
         this.faults = new ServiceFaults(this, allowed, root.split());
+        this.waiters = new ServiceWaiters(this, run.waiters(), root.split());
     }
 
     private void addProcesses(List<String> names, int initial, SimRandom source) {
@@ -151,12 +154,21 @@ public final class ServiceSimulation implements Environment {
     public void run() {
         faults.begin();
         clients.begin();
+        waiters.begin();
         runUntil(run.lasting().toNanos());
         trace("faults end");
         calm = true;
         network.calm();
         faults.calm();
         new ServiceRecovery(this, faults.operator()).demand();
+        if (run.waiters() > 0) {
+            new WaitLiveness(this, waiters, faults.operator(), this::anyCommand).demand();
+        }
+    }
+
+    private TracedService.Asked anyCommand() {
+        Command<?> command = run.workload().next(random, 0);
+        return new TracedService.Asked(-now, run.service().shardOf(command), command);
     }
 
     void runUntil(long time) {
@@ -386,6 +398,11 @@ public final class ServiceSimulation implements Environment {
     }
 
     @Override
+    public WaitBudget waitBudget(SimNode node) {
+        return processOf(node).waitBudget;
+    }
+
+    @Override
     public NodeLimits limits() {
         return profile.limits;
     }
@@ -486,6 +503,10 @@ public final class ServiceSimulation implements Environment {
 
     ServiceClients clients() {
         return clients;
+    }
+
+    ServiceWaiters waiters() {
+        return waiters;
     }
 
     void trace(String what) {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.shards;
 
+import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.sharding.node.ClusterView;
 import io.murmuration.sharding.node.NodeContext;
@@ -12,7 +13,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.helpers.NOPLogger;
 
@@ -22,6 +25,8 @@ final class SimProcess implements ClusterView {
     final SimHost host;
     private @Nullable RoutedService service;
     private @Nullable SimGroupHost groups;
+
+    private boolean stopping;
 
     /** When the process started or died. */
     long since;
@@ -33,6 +38,11 @@ final class SimProcess implements ClusterView {
 
     /** The highest feature level of its release. It changes only while the process is down. */
     int featureLevel = FeatureLevel.LATEST;
+
+    /** The number of waiters in the current process. */
+    AtomicInteger waiters = new AtomicInteger();
+
+    WaitBudget waitBudget = newWaitBudget();
 
     SimProcess(ServiceSimulation simulation, SimHost host) {
         this.simulation = simulation;
@@ -68,6 +78,9 @@ final class SimProcess implements ClusterView {
     void start() {
         since = simulation.now();
         pausedUntil = 0;
+        waiters = new AtomicInteger();
+        waitBudget = newWaitBudget();
+        stopping = false;
         host.start();
         SimGroupHost started = new SimGroupHost(host);
         groups = started;
@@ -80,6 +93,21 @@ final class SimProcess implements ClusterView {
                 () -> false,
                 new CompletableFuture<>());
         service = RoutedService.start(context, simulation.service(), true, shards -> {});
+    }
+
+    /** Evaluation takes no simulated time, so only the smallest share causes pauses. */
+    private WaitBudget newWaitBudget() {
+        return new WaitBudget(10_000, 64 << 20, 1, waiters);
+    }
+
+    /** Stops the service gracefully. */
+    CompletionStage<Void> stopService() {
+        stopping = true;
+        return service().stop();
+    }
+
+    boolean isStopping() {
+        return stopping;
     }
 
     void crash(int keptRecords) {

@@ -35,6 +35,24 @@ final class TracedService {
     /** A query, or without one a read of the whole state. */
     record Look(int shard, @Nullable Query<?> query) implements Query<Answer> {}
 
+    /** Asks for the history up to the last multiple of {@code step} commands. */
+    record Milestone(int shard, int step) implements Query<History> {
+        History of(History history) {
+            History at = history;
+            while (at.length % step != 0 && at.previous != null) {
+                at = at.previous;
+            }
+            return at;
+        }
+    }
+
+    /** Asks whether the number of commands is odd. */
+    record Parity(int shard) implements Query<Integer> {
+        int of(History history) {
+            return history.length % 2;
+        }
+    }
+
     /** The application's reply or rejection, with the history that it reflects. */
     record Answer(
             @Nullable Object reply,
@@ -71,6 +89,8 @@ final class TracedService {
                         ShardSettings.ofShards(application.shards())
                                 .withReplicationFactor(application.replicationFactor()))
                 .routing(Look.class, look -> traced.keys[look.shard()])
+                .routing(Milestone.class, milestone -> traced.keys[milestone.shard()])
+                .routing(Parity.class, parity -> traced.keys[parity.shard()])
                 .delivering(application.delivery());
         for (Class<?> effect : traced.ownEffects()) {
             EffectHandler<?> handler = handlers.entrySet().stream()
@@ -106,7 +126,9 @@ final class TracedService {
                 null,
                 null,
                 state.history());
-        builder.answering(Look.class, look);
+        builder.answering(Look.class, look)
+                .answering(Milestone.class, (state, milestone) -> milestone.of(state.history()))
+                .answering(Parity.class, (state, parity) -> parity.of(state.history()));
         ownEffects().forEach(builder::emitting);
         if (!sentTypes.isEmpty()) {
             builder.emitting(Parcel.class);
