@@ -20,6 +20,11 @@
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-cluster-bootstrap</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-http</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- The oldest supported version. The application's dependency management replaces it. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

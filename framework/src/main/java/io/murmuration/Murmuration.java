@@ -48,6 +48,17 @@ public final class Murmuration implements Extension {
     }
 
     /**
+     * Returns the extension of an ActorSystem without starting it.
+     *
+     * @param system any typed ActorSystem
+     * @return empty unless {@link #get} has been called for it
+     * @since 0.3.0
+     */
+    public static Optional<Murmuration> find(ActorSystem<?> system) {
+        return system.hasExtension(Id.INSTANCE) ? Optional.of(get(system)) : Optional.empty();
+    }
+
+    /**
      * Creates the codec that a group uses for its commands, queries, replies and states, without starting the group.
      * Use it to test that your types survive encoding, or that stored bytes still decode after a change:
      * {@code encode(value)} returns the serializer id, manifest and bytes, and {@code decode(encoded)} returns the

@@ -1,5 +1,6 @@
 package io.murmuration.http;
 
+import io.micrometer.observation.Observation;
 import io.murmuration.http.json.QueryParameters;
 import io.murmuration.http.json.StrictJson;
 import java.io.IOException;
@@ -53,6 +54,7 @@ final class Endpoint {
     private final Bodies bodies;
     private final Failures failures;
     private final DocsPage docs;
+    private final RequestObservations observations;
     private final Executor dispatcher;
 
     Endpoint(Definition api) {
@@ -68,6 +70,7 @@ final class Endpoint {
         bodies = new Bodies(api.system(), api.settings().bodyBytesMax());
         failures = new Failures(api.client().group());
         docs = new DocsPage(api);
+        observations = new RequestObservations(api);
         dispatcher = api.system().dispatcher();
     }
 
@@ -106,9 +109,12 @@ final class Endpoint {
     /** Answers a request for any path. The stage does not fail. */
     CompletionStage<HttpResponse> handle(HttpRequest request, String path) {
         Target target = targets.get(path);
-        return target != null
-                ? serve(request, target)
-                : bodies.skip(request).thenCompose(skipped -> serveOther(request, path));
+        if (target == null) {
+            return bodies.skip(request).thenCompose(skipped -> serveOther(request, path));
+        }
+        Observation observation = observations.start(request, path);
+        CompletionStage<HttpResponse> response = serve(request, target, observation);
+        return observation == null ? response : observations.stopAt(response, observation);
     }
 
     private CompletionStage<HttpResponse> serveOther(HttpRequest request, String path) {
@@ -126,7 +132,7 @@ final class Endpoint {
     }
 
     /** Every request for an operation passes through here. */
-    private CompletionStage<HttpResponse> serve(HttpRequest request, Target target) {
+    private CompletionStage<HttpResponse> serve(HttpRequest request, Target target, @Nullable Observation observation) {
         Operation operation = target.operation();
         String caller;
         QueryParameters parameters;
@@ -138,7 +144,7 @@ final class Endpoint {
             Exchange.Options options = target.events()
                     ? EventStream.options(request, api.settings())
                     : options(request, operation.kind(), caller, parameters);
-            exchange = new Exchange(api.client(), options, api.settings().askTimeout());
+            exchange = new Exchange(api.client(), options, api.settings().askTimeout(), observation);
             admission.admit(exchange);
         } catch (RuntimeException refused) {
             Problem problem = failures.toProblem(refused, operation, Problem.Outcome.NOT_APPLIED);

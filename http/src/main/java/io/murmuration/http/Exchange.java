@@ -1,5 +1,6 @@
 package io.murmuration.http;
 
+import io.micrometer.observation.Observation;
 import io.murmuration.GroupClient;
 import io.murmuration.Versioned;
 import io.murmuration.machine.Command;
@@ -33,6 +34,7 @@ final class Exchange {
 
     private final GroupClient client;
     private final Options options;
+    private final @Nullable Observation observation;
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private Problem.Outcome outcome = Problem.Outcome.NOT_APPLIED;
@@ -41,7 +43,8 @@ final class Exchange {
     private boolean aborted;
     private boolean answered;
 
-    Exchange(GroupClient client, Options options, Duration readTimeout) {
+    Exchange(GroupClient client, Options options, Duration readTimeout, @Nullable Observation observation) {
+        this.observation = observation;
         this.client = client;
         this.options = options;
         this.readTimeout = readTimeout;
@@ -125,7 +128,7 @@ final class Exchange {
 
     /** Every call of the group passes through here. */
     private <T> T call(Supplier<T> call) {
-        return call.get();
+        return observation == null ? call.get() : RequestObservations.within(observation, call);
     }
 
     /** Ends the current wait, and any later one, with a CancellationException. Other calls continue. */

@@ -16,11 +16,14 @@ import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.http.HttpApi;
+import io.murmuration.http.HttpServer;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.spring.Accounts.Deposit;
 import io.murmuration.spring.Accounts.Total;
 import io.murmuration.testkit.jvm.FreePorts;
 import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
@@ -29,6 +32,9 @@ import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +47,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Traces the calls of a member and a client node with the OpenTelemetry SDK, without Spring. */
 @Tag("slow")
@@ -92,6 +100,7 @@ final class TracingTest {
                 "--addresses",
                 addresses,
                 storage,
+                "-Dmurmuration.http.port=0",
                 "-Dmurmuration.bootstrap.management=off"));
         ActorSystem<?> system = node.system();
         ObservationRegistry registry = REGISTRY;
@@ -181,6 +190,53 @@ final class TracingTest {
                         "read accounts none failed true");
         assertThat(spans.toString()).contains("IllegalStateException").doesNotContain("secret");
         assertThat(spans.get(2).getEvents().get(0).getAttributes().toString()).doesNotContain("secret");
+    }
+
+    @Test
+    void aTraceparentIsTheParentOfTheHttpRequestAndThatOfItsCommand() throws Exception {
+        String trace = "4bf92f3577b34da6a3ce929d0e0e4736";
+        String caller = "00f067aa0ba902b7";
+
+        assertThat(deposit("00-" + trace + "-" + caller + "-01")).isEqualTo(200);
+
+        List<SpanData> spans = SPANS.getFinishedSpanItems();
+        assertThat(spans).extracting(SpanData::getName).containsExactly("ask bank deposit", "http post /deposit");
+        assertThat(spans).extracting(SpanData::getTraceId).containsOnly(trace);
+        assertThat(spans)
+                .extracting(SpanData::getParentSpanId)
+                .containsExactly(spans.get(1).getSpanId(), caller);
+        assertThat(spans.get(1).getKind()).isEqualTo(SpanKind.SERVER);
+        assertThat(spans.get(1).getAttributes().get(AttributeKey.stringKey("status")))
+                .isEqualTo("200");
+        assertThat(spans.toString()).doesNotContain("secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "nonsense", "00-00000000000000000000000000000000-00f067aa0ba902b7-01"})
+    void aMalformedTraceparentBeginsANewTrace(String header) throws Exception {
+        assertThat(deposit(header)).isEqualTo(200);
+
+        List<SpanData> spans = SPANS.getFinishedSpanItems();
+        assertThat(spans).hasSize(2);
+        assertThat(spans.get(0).getParentSpanId()).isEqualTo(spans.get(1).getSpanId());
+        assertThat(spans.get(1).getParentSpanContext().isValid()).isFalse();
+    }
+
+    private static int deposit(String traceparent) throws Exception {
+        try (HttpServer server =
+                HttpApi.of(member.system(), service).command(Deposit.class).bind()) {
+            HttpRequest request = HttpRequest.newBuilder(server.uri().resolve("/deposit"))
+                    .header("traceparent", traceparent)
+                    .header("Idempotency-Key", "secret-key")
+                    .header("Content-Type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"account\": \"secret\", \"amount\": \"1\"}"))
+                    .build();
+            return HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .build()
+                    .send(request, HttpResponse.BodyHandlers.discarding())
+                    .statusCode();
+        }
     }
 
     @Test
