@@ -31,7 +31,7 @@ import org.springframework.util.ClassUtils;
  * @since 0.3.0
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
-@Import({Boot3HealthConfiguration.class, Boot4HealthConfiguration.class})
+@Import({Boot3HealthConfiguration.class, Boot4HealthConfiguration.class, HttpApiConfiguration.class})
 public final class MurmurationAutoConfiguration {
     MurmurationAutoConfiguration() {}
 

@@ -14,9 +14,15 @@ import io.murmuration.bootstrap.NodeConfig;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.spring.sample.Counter;
+import io.murmuration.spring.sample.CounterApi;
 import io.murmuration.spring.test.MurmurationTest;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +44,7 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
 /** Runs applications with a real node. {@code SpringBootIT} covers clusters, web servers and Spring Boot 4. */
@@ -230,6 +237,37 @@ final class StarterTest {
         context.close();
 
         assertThat(beans.destroyed).containsExactly("user got 1", "database closed after the node: true");
+    }
+
+    @Import(CounterApi.class)
+    static class WithApi extends OneGroup {}
+
+    @Test
+    void anHttpApiStopsAndStartsWithTheContext() throws Exception {
+        try (ConfigurableApplicationContext context =
+                run(WithApi.class, "--murmuration.http.port=0", "--spring.main.lazy-initialization=true")) {
+            URI first = context.getBean(HttpApiServers.class).get("api").uri();
+            assertThat(add(first)).isEqualTo("\"1\"");
+
+            context.stop();
+            assertThatThrownBy(() -> add(first)).isInstanceOf(ConnectException.class);
+
+            context.start();
+            assertThat(add(context.getBean(HttpApiServers.class).get("api").uri()))
+                    .isEqualTo("\"2\"");
+        }
+    }
+
+    private static String add(URI server) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(server.resolve("/add"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"amount\": \"1\"}"))
+                .build();
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .build()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     static class Failing extends OneGroup {

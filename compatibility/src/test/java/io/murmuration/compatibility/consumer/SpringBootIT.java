@@ -7,6 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -37,9 +41,12 @@ final class SpringBootIT {
     private static final String TOKEN = "an-admin-token";
     private static final Duration WAIT = Duration.ofMinutes(1);
 
-    private final List<Integer> ports = FreePorts.take(9);
+    private final List<Integer> ports = FreePorts.take(12);
     private final Map<Integer, Child> nodes = new TreeMap<>();
     private Project project;
+
+    /** That project also has the generated API, whose Jackson 2 must work beside Jackson 3. */
+    private boolean boot4;
 
     @AfterEach
     void close() throws IOException {
@@ -63,6 +70,9 @@ final class SpringBootIT {
         awaitReady();
         assertThat(Http.post(web(2), "/add/5", "first")).isEqualTo("200 5");
         assertObservable(2);
+        if (boot4) {
+            assertTheGeneratedApiContinuesATrace(2);
+        }
 
         int killed = leader();
         nodes.remove(killed).close();
@@ -83,9 +93,10 @@ final class SpringBootIT {
     }
 
     private void build(String version) throws Exception {
-        boolean boot4 = version.startsWith("4.");
+        boot4 = version.startsWith("4.");
         project.writePom(
                 block("xml")
+                        + (boot4 ? Project.murmuration("http") : "")
                         + Project.dependency("io.micrometer", "micrometer-tracing-bridge-otel", "")
                         + (boot4
                                 ? Project.dependency(
@@ -102,6 +113,9 @@ final class SpringBootIT {
                 """.formatted(version));
         project.copy(SAMPLE.resolve("Counter.java"), "src/main/java/Counter.java");
         project.copy(SAMPLE.resolve("CounterApplication.java"), "src/main/java/CounterApplication.java");
+        if (boot4) {
+            project.copy(SAMPLE.resolve("CounterApi.java"), "src/main/java/CounterApi.java");
+        }
         project.copy(SAMPLE.resolve("CounterTest.java"), "src/test/java/CounterTest.java");
         project.copy(Path.of("src/test/spring-boot"), "src");
         String yaml = block("yaml");
@@ -155,6 +169,24 @@ final class SpringBootIT {
                 .matcher(nodes.get(n).output());
         assertThat(request.find()).isTrue();
         assertThat(nodes.get(n).output()).containsPattern("span ask counter add \\w+ of " + request.group(1));
+    }
+
+    private void assertTheGeneratedApiContinuesATrace(int n) throws Exception {
+        HttpRequest traced = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(n + 8) + "/add"))
+                .header("traceparent", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"amount\": \"0\"}"))
+                .build();
+        assertThat(HttpClient.newHttpClient()
+                        .send(traced, HttpResponse.BodyHandlers.ofString())
+                        .body())
+                .isEqualTo("\"5\"");
+        assertThat(nodes.get(n).output())
+                .containsPattern(
+                        "(?s)span ask counter add \\w+ of (\\w+)\\R.*span http post /add \\1 of 00f067aa0ba902b7");
+        assertThat(Http.get(ports.get(n + 8), "/openapi.json"))
+                .startsWith("200 ")
+                .contains("\"amount\"");
     }
 
     private void assertDrainsAndThenTransfersLeadership(int leader) throws Exception {
@@ -223,6 +255,9 @@ final class SpringBootIT {
                 "--pekko.management.http.port=" + ports.get(n + 5),
                 "--management.tracing.sampling.probability=1"));
         command.addAll(List.of(more));
+        if (boot4) {
+            command.add("--murmuration.http.port=" + ports.get(n + 8));
+        }
         ProcessBuilder process = project.command(command);
         process.environment()
                 .putAll(Map.of(

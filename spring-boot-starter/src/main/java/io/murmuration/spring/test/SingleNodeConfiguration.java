@@ -14,6 +14,7 @@ import org.apache.pekko.cluster.Cluster;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.FileSystemUtils;
 
 /** The beans of a {@link MurmurationTest}. Not a {@code Configuration}, so that no component scan finds it. */
@@ -44,8 +45,12 @@ final class SingleNodeConfiguration {
     record TemporaryNode(Path directory) implements NodeConfigOverrides, DisposableBean {
         @Override
         public Config settings() {
-            return ConfigFactory.parseResources(MurmurationTest.class, "single-node.conf")
+            Config settings = ConfigFactory.parseResources(MurmurationTest.class, "single-node.conf")
                     .withValue("murmuration.data-dir", ConfigValueFactory.fromAnyRef(directory.toString()));
+            // The node would warn of the keys of a missing library.
+            return ClassUtils.isPresent("io.murmuration.http.HttpApi", null)
+                    ? settings
+                    : settings.withoutPath("murmuration.http");
         }
 
         @Override
