@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
       <artifactId>murmuration-persistence</artifactId>
     </dependency>
     <dependency>

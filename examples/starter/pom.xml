@@ -21,6 +21,11 @@
       <artifactId>murmuration-cluster-bootstrap</artifactId>
       <version>${murmuration.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-http</artifactId>
+      <version>${murmuration.version}</version>
+    </dependency>
     <!-- Any SLF4J 2 backend will do. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>

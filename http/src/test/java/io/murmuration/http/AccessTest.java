@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -152,6 +154,20 @@ final class AccessTest {
         for (String path : new String[] {"/value-of?name=a", "/value-of/events?name=a", "/openapi.json"}) {
             assertThat(get(PORT, path, ALICE, "Host: evil.example").summary())
                     .isEqualTo("403 cross-origin not-applied");
+        }
+    }
+
+    @Test
+    void anotherApiOnTheSamePortHasItsOwnRules() throws IOException {
+        HttpApi orders = TestNode.api("").bearerTokens(AccessTest::verify);
+        HttpApi stock = TestNode.api("");
+        // sample routes begins
+        Route stockRoute = stock.route();
+        HttpServer server = orders.bind(Directives.pathPrefix("stock", () -> stockRoute));
+        // sample routes ends
+        try (server) {
+            assertThat(get(server.port(), "/value-of?name=a").status()).isEqualTo(401);
+            assertThat(get(server.port(), "/stock/value-of?name=a").status()).isEqualTo(200);
         }
     }
 

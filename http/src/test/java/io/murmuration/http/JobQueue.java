@@ -37,17 +37,15 @@ record JobQueue(List<Job> jobs) {
     }
 
     private Applied<JobQueue, Long> add(Job job) {
-        return jobs.size() == 100
+        List<Job> longer = Stream.concat(jobs.stream(), Stream.of(job)).toList();
+        return longer.size() > 100
                 ? Applied.rejectedWith(this, new Full(100))
-                : Applied.of(
-                        new JobQueue(
-                                Stream.concat(jobs.stream(), Stream.of(job)).toList()),
-                        job.id());
+                : Applied.of(new JobQueue(longer), job.id());
     }
 
     private Applied<JobQueue, Optional<Job>> take() {
-        return Applied.of(
-                new JobQueue(jobs.stream().skip(1).toList()), jobs.stream().findFirst());
+        List<Job> rest = jobs.stream().skip(1).toList();
+        return Applied.of(new JobQueue(rest), jobs.stream().findFirst());
     }
     // sample machine ends
 

@@ -3,6 +3,7 @@ package io.murmuration.compatibility.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.compatibility.consumer.programs.EmbeddedProgram;
+import io.murmuration.compatibility.consumer.programs.HttpProgram;
 import io.murmuration.compatibility.consumer.programs.JournalProgram;
 import io.murmuration.compatibility.consumer.programs.NodeProgram;
 import io.murmuration.compatibility.consumer.programs.ShardedProgram;
@@ -50,6 +51,7 @@ final class ArtifactsIT {
                 Arguments.of("persistence", JournalProgram.class),
                 Arguments.of("sharding", ShardedProgram.class),
                 Arguments.of("cluster-bootstrap", NodeProgram.class),
+                Arguments.of("http", HttpProgram.class),
                 Arguments.of("testkit", TestkitProgram.class));
     }
 

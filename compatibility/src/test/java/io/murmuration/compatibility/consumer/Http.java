@@ -27,6 +27,14 @@ final class Http {
                 .join();
     }
 
+    static String postJson(int port, String path, String idempotencyKey, String json) {
+        return send(request("POST", port, path)
+                        .header("Idempotency-Key", idempotencyKey)
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(json)))
+                .join();
+    }
+
     static CompletableFuture<String> send(String method, int port, String path) {
         return send(request(method, port, path));
     }

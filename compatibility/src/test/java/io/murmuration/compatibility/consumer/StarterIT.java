@@ -122,6 +122,11 @@ final class StarterIT {
         try (Child cluster = runCluster(mavenArguments)) {
             assertThat(Http.post(port + 1, "/items/bolt/restock/10")).isEqualTo("200 10");
             assertThat(Http.post(port + 2, "/items/bolt/reserve/3", "order-17")).isEqualTo("200 7");
+            String nuts = "{\"item\":\"nut\",\"quantity\":\"4\"}";
+            assertThat(Http.postJson(port + 1, "/restock", "order-17", nuts)).isEqualTo("200 \"4\"");
+            assertThat(Http.postJson(port + 2, "/restock", "order-17", nuts)).isEqualTo("200 \"4\"");
+            assertThat(Http.get(port + 3, "/stock-of?item=nut")).isEqualTo("200 \"4\"");
+            assertThat(Http.get(port + 3, "/docs/swagger-ui.css")).startsWith("200 ");
             assertThat(Http.send("HEAD", port + 3, "/items/bolt").join()).isEqualTo("200 ");
             assertThat(Http.get(port + 21, "/cluster/members")).startsWith("200 ");
             assertThat(Http.get(port + 21, "/metrics")).contains("murmuration_role{");

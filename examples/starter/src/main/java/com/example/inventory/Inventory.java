@@ -2,6 +2,7 @@ package com.example.inventory;
 
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import java.util.Collections;
 import java.util.Map;
@@ -38,13 +39,17 @@ public record Inventory(Map<String, Long> stock) {
         }
     }
 
+    /** Asks for the units of an item. */
+    public record StockOf(String item) implements Query<Long> {}
+
     /** Every node runs the same folds in the same order, so they must not read a clock or perform I/O. */
     public static StateMachine<Inventory> machine() {
         return StateMachine.startingFrom(new Inventory(Map.of()))
                 .on(Restock.class, (inventory, restock, meta) -> inventory.add(restock.item(), restock.quantity()))
                 .on(Reserve.class, (inventory, reserve, meta) -> inventory.add(reserve.item(), -reserve.quantity()))
+                .answering(StockOf.class, (inventory, query) -> inventory.stockOf(query.item()))
                 .rejectingOnException() // A fold that throws rejects its command, instead of stopping every node.
-                .covering(Change.class);
+                .covering(Change.class, StockOf.class);
     }
 
     public long stockOf(String item) {

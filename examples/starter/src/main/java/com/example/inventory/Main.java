@@ -1,9 +1,11 @@
 package com.example.inventory;
 
+import com.typesafe.config.Config;
 import io.murmuration.Group;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
-import java.net.InetSocketAddress;
+import io.murmuration.http.HttpApi;
+import io.murmuration.http.HttpServer;
 
 /** One node of the service. It runs until SIGTERM. */
 public final class Main {
@@ -12,11 +14,21 @@ public final class Main {
     /** Takes {@code --node}, {@code --addresses}, {@code --data-dir}, {@code --bootstrap} and {@code -Dkey=value}. */
     public static void main(String[] options) {
         MurmurationNode.run(options, node -> {
+            // sample serve begins
             Replica<Inventory> inventory = node.start(Group.of("inventory", Inventory.machine()));
+            HttpApi api = HttpApi.of(node.system(), inventory)
+                    .command(Inventory.Restock.class) // POST /restock
+                    .command(Inventory.Reserve.class) // POST /reserve
+                    .query(Inventory.StockOf.class); // GET /stock-of
+            // sample serve ends
+            Config config = node.system().settings().config();
+            Config http = config.getConfig("inventory.http").withFallback(config.getConfig("murmuration.http"));
+            api.configured(http);
 
-            var http = node.system().settings().config().getConfig("inventory.http");
-            HttpApi.serve(inventory, new InetSocketAddress(http.getString("host"), http.getInt("port")));
-            System.out.println("Listening on http://" + http.getString("host") + ":" + http.getInt("port"));
+            // TextRoutes checks no token. A new service deletes it, and always calls bind().
+            HttpServer server =
+                    http.getString("tokens-file").isEmpty() ? api.bind(TextRoutes.of(inventory)) : api.bind();
+            System.out.println("Listening on " + server.uri());
         });
     }
 }

@@ -3,9 +3,11 @@ package io.murmuration.examples.inventory;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
@@ -31,6 +33,12 @@ public record Inventory(PMap<String, Long> stock, PMap<UUID, Reservation> reserv
     public record Ship(UUID id, String item, int quantity) {} // an effect
 
     public record Shortage(long available) {} // a rejection
+
+    public sealed interface Question {}
+
+    public record Available(String item) implements Question, Query<Long> {}
+
+    public record ReservationOf(UUID id) implements Question, Query<Optional<Reservation>> {}
     // sample types ends
 
     // sample machine begins
@@ -41,9 +49,12 @@ public record Inventory(PMap<String, Long> stock, PMap<UUID, Reservation> reserv
                 .on(Expire.class, Inventory::expire)
                 .on(Confirm.class, Inventory::confirm)
                 .on(Shipped.class, Inventory::shipped)
+                .answering(Available.class, (state, query) -> state.available(query.item()))
+                .answering(
+                        ReservationOf.class, (state, query) -> Optional.ofNullable(state.reservations.get(query.id())))
                 .emitting(Ship.class)
                 .rejectingOnException()
-                .covering(Change.class);
+                .covering(Change.class, Question.class);
     }
 
     public long available(String item) {

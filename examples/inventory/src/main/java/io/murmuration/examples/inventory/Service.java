@@ -1,21 +1,20 @@
 package io.murmuration.examples.inventory;
 
-import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.Config;
 import io.murmuration.Group;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.examples.inventory.Inventory.Available;
+import io.murmuration.examples.inventory.Inventory.Confirm;
+import io.murmuration.examples.inventory.Inventory.ReservationOf;
+import io.murmuration.examples.inventory.Inventory.Reserve;
+import io.murmuration.examples.inventory.Inventory.Restock;
 import io.murmuration.examples.inventory.Inventory.Ship;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import io.murmuration.http.HttpApi;
+import io.murmuration.http.HttpServer;
 
 /** Puts the state machine, the webhook and the HTTP API together. */
 public final class Service {
-    private static final int HTTP_THREADS = 32;
-
     private Service() {}
 
     /** Starts the replica and the HTTP API, which run until the node stops. */
@@ -27,27 +26,23 @@ public final class Service {
                 node.start(Group.of("inventory", Inventory.machine()).handling(Ship.class, webhook));
         // sample start ends
 
-        HttpServer server = bind(config.getString("http.host"), config.getInt("http.port"));
-        ExecutorService threads = Executors.newFixedThreadPool(HTTP_THREADS);
-        server.createContext("/", new HttpApi(inventory));
-        server.setExecutor(threads);
-        server.start();
-        node.system().getWhenTerminated().thenRun(() -> {
-            server.stop(0);
-            threads.shutdown();
-        });
-        System.out.println("Listening on http://" + config.getString("http.host") + ":" + config.getInt("http.port"));
+        // sample api begins
+        HttpApi api = HttpApi.of(node.system(), inventory)
+                .command(Restock.class)
+                .command(Reserve.class)
+                .command(Confirm.class)
+                .query(Available.class)
+                .query(ReservationOf.class)
+                .checking(Restock.class, restock -> Limits.check(restock.item(), restock.quantity()))
+                .checking(Reserve.class, reserve -> Limits.check(reserve.item(), reserve.quantity(), reserve.hold()));
+        // sample api ends
+        Config http = config.getConfig("http")
+                .withFallback(node.system().settings().config().getConfig("murmuration.http"));
+        api.configured(http);
+        // ItemRoutes checks no token.
+        HttpServer server =
+                http.getString("tokens-file").isEmpty() ? api.bind(new ItemRoutes(inventory).route()) : api.bind();
+        System.out.println("Listening on " + server.uri());
         return inventory;
-    }
-
-    private static HttpServer bind(String host, int port) {
-        try {
-            return HttpServer.create(new InetSocketAddress(host, port), 0);
-        } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "Cannot listen on " + host + ":" + port + " (" + e.getMessage()
-                            + "). Choose another port with -Dinventory.http.port.",
-                    e);
-        }
     }
 }

@@ -104,6 +104,21 @@ final class ServiceTest {
     }
 
     @Test
+    void theGeneratedApiChecksItsInputAndKeepsTheTimersCommandPrivate() throws Exception {
+        String screws = "{\"item\":\"screw\",\"quantity\":%d,\"hold\":\"%s\"}";
+
+        assertThat(postJson("/restock", "{\"item\":\"screw\",\"quantity\":2}")).isEqualTo("200 \"2\"");
+        assertThat(postJson("/reserve", screws.formatted(3, "PT1M"))).contains("409 ", "{\"available\":\"2\"}");
+        assertThat(postJson("/reserve", screws.formatted(-1, "PT1M"))).contains("400 ", "1 to 1000000");
+        assertThat(postJson("/reserve", screws.formatted(1, "P9999999D"))).contains("400 ", "PT24H");
+        String id = postJson("/reserve", screws.formatted(1, "PT1H")).split("\"", -1)[1];
+        assertThat(postJson("/expire", "{\"id\":\"" + id + "\"}")).startsWith("404 ");
+        assertThat(send("GET", "/reservation-of?id=" + id)).contains("200 ", "\"confirmed\":false");
+        assertThat(send("GET", "/available?item=screw")).isEqualTo("200 \"1\"");
+        assertThat(send("GET", "/openapi.json")).contains("Shortage").doesNotContain("Expire", "Shipped");
+    }
+
+    @Test
     void refusesAWebhookThatIsNoHttpUrl() {
         for (String url : List.of("", "127.0.0.1:1", "ftp://127.0.0.1", "http://")) {
             assertThatIllegalArgumentException()
@@ -114,6 +129,16 @@ final class ServiceTest {
 
     private static String post(String path, String key) throws Exception {
         return send("POST", path, key);
+    }
+
+    private static String postJson(String path, String json) throws Exception {
+        HttpResponse<String> response = HTTP.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORT + path))
+                        .header("Content-Type", "application/json")
+                        .POST(BodyPublishers.ofString(json))
+                        .build(),
+                BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body();
     }
 
     private static String send(String method, String path, String... keys) throws Exception {

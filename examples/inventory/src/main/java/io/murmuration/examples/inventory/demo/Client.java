@@ -2,6 +2,7 @@ package io.murmuration.examples.inventory.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.examples.inventory.demo.Evidence.Answer;
 import io.murmuration.examples.inventory.demo.Evidence.Kind;
 import java.io.IOException;
@@ -32,28 +33,28 @@ final class Client {
     private final Queue<Answer> answers = new ConcurrentLinkedQueue<>();
 
     /** A request for a new reservation has no id yet. */
-    private record Request(String key, Kind kind, String path, String reservation) {}
+    private record Request(String key, Kind kind, String path, String json, String reservation) {}
 
     Client(List<Integer> ports) {
         this.ports = List.copyOf(ports);
     }
 
     void restock(int quantity) throws Exception {
-        body(call("POST", "/items/bolt/restock?quantity=" + quantity, "restock"));
+        body(call("POST", "/restock", bolts(quantity).toString(), "restock"));
     }
 
     long available() throws Exception {
-        return body(call("GET", "/items/bolt", "read")).required("available").asLong();
+        return body(call("GET", "/available?item=bolt", "", "read")).asLong();
     }
 
     String reserve(int quantity, Duration hold) throws Exception {
-        String path = "/items/bolt/reserve?quantity=" + quantity + "&seconds=" + hold.toSeconds();
-        return sendNew(Kind.RESERVE, path, "").reservation();
+        return sendNew(Kind.RESERVE, "/reserve", bolts(quantity).put("hold", hold.toString()), "")
+                .reservation();
     }
 
     /** The reservation may expire first. The answer is recorded either way. */
     void confirm(String id) throws Exception {
-        sendNew(Kind.CONFIRM, "/reservations/" + id + "/confirm", id);
+        sendNew(Kind.CONFIRM, "/confirm", JSON.createObjectNode().put("id", id), id);
     }
 
     /** Sends every request again, like a client that has lost all answers. */
@@ -75,28 +76,35 @@ final class Client {
         return List.copyOf(answers);
     }
 
-    private Answer sendNew(Kind kind, String path, String reservation) throws Exception {
-        Request request = new Request(UUID.randomUUID().toString(), kind, path, reservation);
+    private static ObjectNode bolts(int quantity) {
+        return JSON.createObjectNode().put("item", "bolt").put("quantity", quantity);
+    }
+
+    private Answer sendNew(Kind kind, String path, JsonNode json, String reservation) throws Exception {
+        Request request = new Request(UUID.randomUUID().toString(), kind, path, json.toString(), reservation);
         Answer answer = send(request);
         requests.add(request);
         return answer;
     }
 
     private Answer send(Request request) throws Exception {
-        HttpResponse<String> response = call("POST", request.path(), request.key());
+        HttpResponse<String> response = call("POST", request.path(), request.json(), request.key());
         boolean tooLate = request.kind() == Kind.CONFIRM && response.statusCode() == 409;
-        String id = tooLate ? request.reservation() : body(response).path("id").asText(request.reservation());
+        String id = tooLate || response.statusCode() == 204
+                ? request.reservation()
+                : body(response).asText();
         Answer answer = new Answer(request.key(), request.kind(), id, !tooLate);
         answers.add(answer);
         return answer;
     }
 
-    private HttpResponse<String> call(String method, String path, String key) throws Exception {
+    private HttpResponse<String> call(String method, String path, String json, String key) throws Exception {
         AtomicInteger node = new AtomicInteger(turn.getAndIncrement());
         return Await.value("an answer to " + method + " " + path, () -> {
             int port = ports.get(node.getAndIncrement() % ports.size());
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                    .method(method, BodyPublishers.noBody())
+                    .method(method, BodyPublishers.ofString(json))
+                    .header("Content-Type", "application/json")
                     .header("Idempotency-Key", key)
                     .timeout(Duration.ofSeconds(15))
                     .build();

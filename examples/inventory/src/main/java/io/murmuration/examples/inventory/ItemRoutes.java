@@ -1,8 +1,6 @@
 package io.murmuration.examples.inventory;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
 import io.murmuration.Replica;
@@ -11,7 +9,6 @@ import io.murmuration.examples.inventory.Inventory.Reserve;
 import io.murmuration.examples.inventory.Inventory.Restock;
 import io.murmuration.examples.inventory.Inventory.Shortage;
 import io.murmuration.machine.Keys;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,70 +19,64 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
 
-/** Serves the inventory as JSON. Any node accepts any request. */
-final class HttpApi implements HttpHandler {
+/** Hand-written routes, for callers that predate the generated API. They have none of its checks. */
+final class ItemRoutes {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int QUANTITY_MAX = 1_000_000;
-    private static final int HOLD_SECONDS_MAX = 86_400;
     private static final Pattern PATH = Pattern.compile("/(\\w+)/([^/]+)(/\\w+)?");
-    private static final String ROUTES = "Use GET /items/ITEM, POST /items/ITEM/restock?quantity=N,"
+    private static final String ROUTES = "See /docs/, or use GET /items/ITEM, POST /items/ITEM/restock?quantity=N,"
             + " POST /items/ITEM/reserve?quantity=N&seconds=N, GET /reservations/ID or POST /reservations/ID/confirm.";
 
     private final Replica<Inventory> inventory;
 
     private record Response(int status, Object body) {}
 
-    HttpApi(Replica<Inventory> inventory) {
+    ItemRoutes(Replica<Inventory> inventory) {
         this.inventory = inventory;
     }
 
-    @Override
-    public void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            Response response;
-            try {
-                // The wait ends after murmuration.ask-timeout.
-                response = route(exchange)
-                        .exceptionally(failure -> failed(Objects.requireNonNullElse(failure.getCause(), failure)))
-                        .toCompletableFuture()
-                        .join();
-            } catch (IllegalArgumentException invalid) {
-                response = error(400, String.valueOf(invalid.getMessage()));
-            }
-            exchange.getResponseHeaders().set("Content-Type", "application/json");
-            boolean head = exchange.getRequestMethod().equals("HEAD");
-            exchange.sendResponseHeaders(response.status(), head ? -1 : 0);
-            if (!head) {
-                exchange.getResponseBody().write(JSON.writeValueAsBytes(response.body()));
-                exchange.getResponseBody().write('\n');
-            }
-        }
+    Route route() {
+        return Directives.extractActorSystem(system -> Directives.handle(request -> request.discardEntityBytes(system)
+                .completionStage()
+                .thenCompose(discarded -> answer(request))
+                .exceptionally(failure -> failed(Objects.requireNonNullElse(failure.getCause(), failure)))
+                .thenApply(response -> HttpResponse.create()
+                        .withStatus(response.status())
+                        .withEntity(ContentTypes.APPLICATION_JSON, JSON.valueToTree(response.body()) + "\n"))));
     }
 
-    private CompletionStage<Response> route(HttpExchange request) {
-        Matcher path = PATH.matcher(request.getRequestURI().getPath());
+    private CompletionStage<Response> answer(HttpRequest request) {
+        Matcher path = PATH.matcher("/" + String.join("/", request.getUri().pathSegments()));
         if (!path.matches()) {
             return CompletableFuture.completedFuture(error(404, ROUTES));
         }
         String name = path.group(2);
-        return switch (request.getRequestMethod() + " " + path.group(1) + Objects.toString(path.group(3), "")) {
-            case "GET items", "HEAD items" -> available(item(name));
+        return switch (request.method().value() + " " + path.group(1) + Objects.toString(path.group(3), "")) {
+            case "GET items", "HEAD items" -> available(Limits.item(name));
             case "GET reservations", "HEAD reservations" -> reservation(id(name));
             case "POST items/restock" ->
                 inventory
-                        .ask(key(request), new Restock(item(name), number(request, "quantity", QUANTITY_MAX)))
+                        .ask(
+                                key(request),
+                                new Restock(Limits.item(name), number(request, "quantity", Limits.QUANTITY_MAX)))
                         .thenApply(available -> ok("available", available));
-            case "POST items/reserve" -> reserve(request, item(name));
+            case "POST items/reserve" -> reserve(request, Limits.item(name));
             case "POST reservations/confirm" ->
                 inventory.ask(key(request), new Confirm(id(name))).thenApply(none -> ok("confirmed", true));
             default -> CompletableFuture.completedFuture(error(404, ROUTES));
         };
     }
 
-    private CompletionStage<Response> reserve(HttpExchange request, String item) {
-        int quantity = number(request, "quantity", QUANTITY_MAX);
-        Duration hold = Duration.ofSeconds(number(request, "seconds", HOLD_SECONDS_MAX));
+    private CompletionStage<Response> reserve(HttpRequest request, String item) {
+        int quantity = number(request, "quantity", Limits.QUANTITY_MAX);
+        Duration hold = Duration.ofSeconds(number(request, "seconds", Limits.HOLD_SECONDS_MAX));
         // sample ask begins
         CompletionStage<UUID> reserved = inventory.ask(key(request), new Reserve(item, quantity, hold));
         // sample ask ends
@@ -102,8 +93,10 @@ final class HttpApi implements HttpHandler {
                 .orElseGet(() -> error(404, "The reservation has expired, has shipped, or never existed.")));
     }
 
-    // sample failures begins
     private static Response failed(Throwable failure) {
+        if (failure instanceof IllegalArgumentException) {
+            return error(400, String.valueOf(failure.getMessage()));
+        }
         if (failure instanceof NotAppliedException.KeyReused) {
             return error(422, "This Idempotency-Key was already used. Check what that request did.");
         }
@@ -121,26 +114,17 @@ final class HttpApi implements HttpHandler {
         // Not applied, or the outcome is unknown. Either way, the caller retries with the same key.
         return error(failure instanceof NotAppliedException ? 503 : 504, String.valueOf(failure.getMessage()));
     }
-    // sample failures ends
 
-    private static String key(HttpExchange request) {
-        List<String> keys = request.getRequestHeaders().get("Idempotency-Key");
-        if (keys == null
-                || keys.size() != 1
-                || keys.get(0).isEmpty()
-                || keys.get(0).length() > Keys.LENGTH_MAX) {
+    private static String key(HttpRequest request) {
+        List<String> keys = StreamSupport.stream(request.getHeaders().spliterator(), false)
+                .filter(header -> header.is("idempotency-key"))
+                .map(HttpHeader::value)
+                .toList();
+        if (keys.size() != 1 || keys.get(0).isEmpty() || keys.get(0).length() > Keys.LENGTH_MAX) {
             throw new IllegalArgumentException("Send one Idempotency-Key header of 1 to " + Keys.LENGTH_MAX
                     + " characters. Choose a new key for each request, and keep it for retries.");
         }
         return keys.get(0);
-    }
-
-    private static String item(String name) {
-        if (!name.matches("[A-Za-z0-9_-]{1,64}")) {
-            throw new IllegalArgumentException(
-                    "The item \"" + name + "\" is invalid; use 1 to 64 letters, digits, hyphens and underscores.");
-        }
-        return name;
     }
 
     private static UUID id(String text) {
@@ -151,12 +135,8 @@ final class HttpApi implements HttpHandler {
         return UUID.fromString(text);
     }
 
-    private static int number(HttpExchange request, String name, int max) {
-        List<String> values = Pattern.compile("&")
-                .splitAsStream(Objects.toString(request.getRequestURI().getQuery(), ""))
-                .filter(parameter -> parameter.startsWith(name + "="))
-                .map(parameter -> parameter.substring(name.length() + 1))
-                .toList();
+    private static int number(HttpRequest request, String name, int max) {
+        List<String> values = request.getUri().query().getAll(name);
         int value = values.size() == 1 && values.get(0).matches("\\d{1,9}") ? Integer.parseInt(values.get(0)) : 0;
         if (value < 1 || value > max) {
             throw new IllegalArgumentException("The query parameter " + name + " is "

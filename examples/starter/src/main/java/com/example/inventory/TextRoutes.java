@@ -1,0 +1,80 @@
+package com.example.inventory;
+
+import io.murmuration.NotAppliedException;
+import io.murmuration.OutcomeUnknownException;
+import io.murmuration.Replica;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Hand-written routes in plain text, for callers that predate the generated API. They have none of its checks. */
+final class TextRoutes {
+    private static final Pattern READ = Pattern.compile("GET /items/([^/]+)");
+    private static final Pattern CHANGE = Pattern.compile("POST /items/([^/]+)/(restock|reserve)/(-?\\d{1,18})");
+    private static final String ROUTES = "See /docs/, or use GET /leader, GET /items/ITEM, POST /items/ITEM/restock/N"
+            + " or POST /items/ITEM/reserve/N.";
+
+    private TextRoutes() {}
+
+    static Route of(Replica<Inventory> inventory) {
+        return Directives.extractActorSystem(system -> Directives.handle(request -> request.discardEntityBytes(system)
+                .completionStage()
+                .thenCompose(discarded -> route(inventory, request))
+                .exceptionally(failure -> failed(Objects.requireNonNullElse(failure.getCause(), failure)))));
+    }
+
+    private static CompletionStage<HttpResponse> route(Replica<Inventory> inventory, HttpRequest request) {
+        String line = request.method().value().replace("HEAD", "GET") + " /"
+                + String.join("/", request.getUri().pathSegments());
+        Matcher change = CHANGE.matcher(line);
+        if (change.matches()) {
+            long quantity = Long.parseLong(change.group(3));
+            Inventory.Change command = change.group(2).equals("restock")
+                    ? new Inventory.Restock(change.group(1), quantity)
+                    : new Inventory.Reserve(change.group(1), quantity);
+            Optional<String> key = request.getHeader("Idempotency-Key").map(HttpHeader::value);
+            return ok(key.isEmpty() ? inventory.ask(command) : inventory.ask(key.get(), command));
+        }
+        Matcher read = READ.matcher(line);
+        if (read.matches()) {
+            String item = read.group(1);
+            return ok(inventory.read(state -> state.stockOf(item)));
+        }
+        if (line.equals("GET /leader")) {
+            return ok(inventory.status().thenApply(status -> Objects.requireNonNullElse(status.leader(), "none")));
+        }
+        return CompletableFuture.completedFuture(text(404, ROUTES));
+    }
+
+    private static CompletionStage<HttpResponse> ok(CompletionStage<?> result) {
+        return result.thenApply(value -> text(200, String.valueOf(value)));
+    }
+
+    private static HttpResponse failed(Throwable failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof IllegalArgumentException) {
+            return text(400, message);
+        } else if (failure instanceof NotAppliedException.FoldThrew) {
+            return text(500, "The request failed and changed nothing. The leader's log has the cause.");
+        } else if (failure instanceof NotAppliedException.KeyReused) {
+            return text(422, message);
+        } else if (failure instanceof OutcomeUnknownException.ReplyLost) {
+            return text(410, message);
+        } else if (failure instanceof NotAppliedException.Rejected) {
+            return text(409, message);
+        }
+        return text(failure instanceof NotAppliedException ? 503 : 504, message);
+    }
+
+    private static HttpResponse text(int status, String body) {
+        return HttpResponse.create().withStatus(status).withEntity(body + "\n");
+    }
+}
