@@ -23,6 +23,7 @@ public final class RequestInbox {
     private final GatewayMessage.Mail mail = new GatewayMessage.Mail(this);
     private final Queue<Asked> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean notified = new AtomicBoolean();
+    private final Gathering gathering = new Gathering(this::notifyGateway);
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
 
@@ -44,8 +45,24 @@ public final class RequestInbox {
         }
         bytes.addAndGet(size(asked));
         waiting.add(asked);
-        notifyGateway();
+        if (!needsRound(asked) || !gathering.holds()) {
+            notifyGateway();
+        }
         return true;
+    }
+
+    private static boolean needsRound(Asked asked) {
+        return asked instanceof GatewayMessage.Ask || (asked instanceof GatewayMessage.Read read && !read.local());
+    }
+
+    /**
+     * Announces answers to commands or linearizable reads, on the Gateway's thread, so that the callers' next requests
+     * can share a batch.
+     *
+     * @param callers how many are about to be answered together
+     */
+    public void answering(int callers) {
+        gathering.answering(callers);
     }
 
     private static long size(Asked asked) {
@@ -74,13 +91,20 @@ public final class RequestInbox {
      */
     public void read(Consumer<Asked> reader) {
         notified.set(false);
+        Gathering.End end = gathering.end();
         int read = 0;
         long size = 0;
+        long firstAt = 0;
+        long lastAt = 0;
         for (Asked next = waiting.peek(); next != null && read < READ_MAX; next = waiting.peek()) {
             reader.accept(next);
             waiting.remove();
             size += size(next);
-            read++;
+            lastAt = next.askedAt();
+            firstAt = read++ == 0 ? lastAt : firstAt;
+        }
+        if (end != Gathering.End.NONE && read > 0) {
+            gathering.held(read, (end == Gathering.End.COMPLETE ? lastAt : System.nanoTime()) - firstAt);
         }
         bytes.addAndGet(-size);
         if (!waiting.isEmpty()) {

@@ -69,6 +69,9 @@ public final class EventLoop implements Executor {
     /** The longest wait of an idle loop, and the interval of the {@link #eachSecond} tasks. */
     private static final long TICK_MILLIS = 1_000;
 
+    /** A busy loop polls its sockets at most this often, because each poll is a system call. */
+    private static final long POLL_NANOS = 50_000;
+
     private final ThreadFactory threads;
 
     /**
@@ -84,6 +87,7 @@ public final class EventLoop implements Executor {
     private final Queue<Runnable> remoting = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> ends = new ConcurrentLinkedQueue<>();
     private final List<Runnable> eachSecond = new CopyOnWriteArrayList<>();
+    private final ShortTimers timers = new ShortTimers();
     private final AtomicBoolean asleep = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean ended;
@@ -97,6 +101,7 @@ public final class EventLoop implements Executor {
 
     // Accessed only by the loop's thread.
     private long turns;
+    private long polledAt = System.nanoTime();
     private boolean behind;
     private int turnsYielded;
     private boolean userTasksOverran;
@@ -191,6 +196,11 @@ public final class EventLoop implements Executor {
     /** Whether the last turn ended at its task or time limit. Call on the loop's thread. */
     public boolean isBehind() {
         return behind;
+    }
+
+    /** Timers whose tasks run on this loop. */
+    public ShortTimers timers() {
+        return timers;
     }
 
     /** Runs a task about once a second on the loop's thread. */
@@ -402,13 +412,18 @@ public final class EventLoop implements Executor {
      * Polls the sockets, and blocks only if no task is queued. A task submitted after that check wakes the selector.
      */
     private void await() throws IOException {
+        if (isBusy() && System.nanoTime() - polledAt < POLL_NANOS) {
+            return;
+        }
         asleep.set(true);
         if (!isBusy() && !ended) {
-            selector.select(this::ready, TICK_MILLIS);
+            selector.select(this::ready, timers.isEmpty() ? TICK_MILLIS : 1);
         } else {
             selector.selectNow(this::ready);
         }
         asleep.set(false);
+        polledAt = System.nanoTime();
+        timers.expire(polledAt, tasks::add);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.MachineActivity;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.RequestInbox;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.StopReason;
@@ -103,6 +104,10 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private final List<SnapshotsMessage.Waiter> snapshotWaiters = new ArrayList<>();
 
     private long lastNumber;
+    /** Known from the first request on. */
+    private @Nullable RequestInbox inbox;
+    /** How many commands the current message has answered. */
+    private int answered;
 
     private @Nullable ReplicaRefs replica;
     private MachineActivity activity = new MachineActivity(System::nanoTime);
@@ -221,7 +226,8 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     private Behavior<GatewayMessage> onMail(GatewayMessage.Mail mail) {
         long now = System.nanoTime();
-        mail.inbox().read(asked -> take(asked, now));
+        inbox = mail.inbox();
+        inbox.read(asked -> take(asked, now));
         return perform(List.of());
     }
 
@@ -503,9 +509,17 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     // ---- effects
 
     private Behavior<GatewayMessage> drive(GatewayMessage message) {
+        answered = 0;
         driver.receive(message);
+        answering(answered);
         completions.tell();
         return this;
+    }
+
+    private void answering(int callers) {
+        if (inbox != null) {
+            inbox.answering(callers);
+        }
     }
 
     private Behavior<GatewayMessage> perform(List<Effect> effects) {
@@ -547,6 +561,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     @Override
     public void answer(Effect.Answer answer) {
         lastFailure = "";
+        answered++;
         completions.decided(commands.remove(answer.number()), caller -> replies.command(answer, caller));
     }
 
@@ -592,6 +607,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
                 asked.add(read);
             }
         }
+        answering(asked.size());
         ReadsDone done = new ReadsDone(query.handedOver(), query.numbers());
         CompletionDispatcher readers = completions.forAnotherThread();
         Objects.requireNonNull(replica).machine().tell(new MachineMessage.Read(query.index(), (state, applied) -> {

@@ -40,7 +40,7 @@ import scala.Option;
  * <p>It is a classic persistent actor with a typed reference: {@code persistAllAsync} accepts more writes while one is
  * in flight, and events can be deleted up to a chosen point. The typed {@code EventSourcedBehavior} can do neither. It
  * never restarts in place, because after a failed write only a new replay shows what the journal holds. It sends
- * {@link StoreMessage.Failed} to the group actor and stops. The owners bound the writes in flight: at most two batches
+ * {@link StoreMessage.Failed} to the group actor and stops. The owners bound the writes in flight: a window of batches
  * from Log, and one term and vote from Election.
  */
 public final class StoreActor {

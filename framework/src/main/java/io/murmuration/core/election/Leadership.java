@@ -143,11 +143,16 @@ final class Leadership {
     }
 
     private List<Peer> quickest() {
-        return followers.entrySet().stream()
-                .filter(each -> state.members.votes(each.getKey()))
-                .sorted(Map.Entry.comparingByValue(FollowerContact.QUICKEST))
-                .map(Map.Entry::getKey)
-                .toList();
+        // Avoids streams, because this runs for every round of reads.
+        List<Map.Entry<Peer, FollowerContact>> ranked = new ArrayList<>(followers.entrySet());
+        ranked.sort(Map.Entry.comparingByValue(FollowerContact.QUICKEST));
+        List<Peer> voters = new ArrayList<>(ranked.size());
+        for (Map.Entry<Peer, FollowerContact> each : ranked) {
+            if (state.members.votes(each.getKey())) {
+                voters.add(each.getKey());
+            }
+        }
+        return voters;
     }
 
     /** Handles a heartbeat reply of this term. */
