@@ -6,13 +6,17 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,7 +27,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * Compares Murmuration with one other system at a time. Both keep running and alternate under load, because a machine's
- * speed can change from minute to minute. Idle systems use CPU too, so only Murmuration's variants run beside them.
+ * speed can change from minute to minute. Idle systems use CPU too, so they are paused.
  */
 @Command(
         name = "run compare",
@@ -39,7 +43,17 @@ final class Comparison implements Callable<Integer> {
             "64", new Load("add", 64, 64),
             "256", new Load("add", 256, 64),
             "1KiB", new Load("add", 64, 1024),
-            "read", new Load("read", 64, 0));
+            "read", new Load("read", 64, 0),
+            "slow", new Load("slow", 64, 64));
+
+    /** A longer pause could cause an election, in Murmuration after 500 ms. */
+    private static final double PAUSE_SECONDS_MAX = 0.3;
+
+    /** Murmuration remembers the shortest round trip for up to 20 s. */
+    private static final int RELEARN_SECONDS = 20;
+
+    /** The most warm-up for etcd, of which only the client runs on a JVM. */
+    private static final int COMPILED_WARM_UP_SECONDS = 25;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -56,25 +70,34 @@ final class Comparison implements Callable<Integer> {
     @Option(
             names = "--loads",
             split = ",",
-            description = "The workloads: 1, 64 or 256 commands in flight, 64 commands of 1KiB, or 64 of read.")
+            description = "The workloads: 1, 64 or 256 commands in flight, 64 commands of 1KiB, 64 of read, or 64"
+                    + " commands with a slow follower (use --seconds 2).")
     private List<String> loads = List.of("1", "64", "256", "1KiB", "read");
 
     @Option(
             names = "--pause",
             split = ",",
-            description = "Systems to pause (SIGSTOP) during Murmuration's windows because they poll while idle."
-                    + " Windows"
-                    + " must be shorter than their timeouts.")
-    private List<String> pause = List.of("aeron");
+            description = "Systems to pause (SIGSTOP) during the windows of the others, which must be shorter than"
+                    + " their timeouts. By default aeron, which polls, and all but ratis in windows of up to 0.3 s.")
+    private @Nullable List<String> pause;
+
+    @Option(names = "--rtt", split = ",", description = "Round trips between the nodes, in ms (use --seconds 1).")
+    private List<Double> roundTrips = List.of();
+
+    @Option(names = "--fsync", description = "Milliseconds to add to each fsync. Needs strace.")
+    private double fsyncMillis;
+
+    @Option(names = "--failovers", description = "How often to kill each system's leader after its windows.")
+    private int failovers;
 
     @Option(names = "--seconds", description = "Window length in seconds.")
-    private int seconds = 3;
+    private double seconds = 0.25;
 
     @Option(names = "--warm-up", description = "Seconds of load for each system before its first window.")
     private int warmUp = 120;
 
     @Option(names = "--repeat", description = "Windows per workload.")
-    private int repeat = 5;
+    private int repeat = 31;
 
     @Option(
             names = "--others-max",
@@ -93,19 +116,8 @@ final class Comparison implements Callable<Integer> {
 
     private Comparison() {}
 
-    /** Murmuration's median throughput and p50, each divided by the other system's. */
-    record Ratio(Medians ours, Medians theirs, double perSecond, double p50) {
-        Ratio(Medians ours, Medians theirs) {
-            this(ours, theirs, (double) ours.perSecond() / theirs.perSecond(), (double) ours.p50() / theirs.p50());
-        }
-
-        String rows() {
-            return String.format(Locale.ROOT, "%s%n%s%n%57.2f x %27.2f x", ours.row(), theirs.row(), perSecond, p50);
-        }
-    }
-
-    /** The results against one system. */
-    record Pair(String system, String settings, List<Window> windows, List<Ratio> ratios) {}
+    /** The results against one system, at a round trip that is 0 for plain loopback. */
+    record Pair(String system, String settings, double rtt, List<Window> windows, List<Ratio> ratios) {}
 
     public static void main(String[] arguments) {
         System.exit(run(
@@ -120,8 +132,64 @@ final class Comparison implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (seconds < 1 || repeat < 1) {
+        checkOptions();
+        if (driver.isEmpty()) {
+            driver = List.of(System.getProperty("benchmarks.driver", "benchmarks/peers/drive"));
+            if (!canRunAll()) {
+                return CommandLine.ExitCode.USAGE;
+            }
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        List<Pair> pairs = new ArrayList<>();
+        Map<String, Quartiles> outages = new LinkedHashMap<>();
+        List<Driver> ours = new ArrayList<>();
+        boolean complete = false;
+        try {
+            for (String variant :
+                    Stream.concat(Stream.of(OURS), variants.stream()).toList()) {
+                Driver next = new Driver(driver, variant, port + PORTS_EACH * ours.size(), environment());
+                ours.add(next);
+                out.println(variant + ": " + next.settings());
+                warmUp(next, warmUp);
+            }
+            for (String system : with) {
+                int first = port + PORTS_EACH * (ours.size() + with.indexOf(system));
+                try (Driver theirs = new Driver(driver, system, first, environment())) {
+                    String settings = theirs.settings();
+                    warmUp(theirs, system.equals("etcd") ? Math.min(warmUp, COMPILED_WARM_UP_SECONDS) : warmUp);
+                    for (double roundTrip : roundTrips.isEmpty() ? List.of(0.0) : roundTrips) {
+                        pairs.add(compare(ours, theirs, settings, roundTrip, out));
+                    }
+                    failOver(theirs, outages, out);
+                }
+            }
+            // Last, because a restarted node is cold.
+            for (Driver each : ours) {
+                failOver(each, outages, out);
+            }
+            complete = true;
+        } catch (IOException failure) {
+            spec.commandLine().getErr().println(failure.getMessage());
+        } finally {
+            ours.forEach(Driver::close);
+        }
+        out.println(new ObjectMapper()
+                .writeValueAsString(Map.of("benchmark", "compare", "pairs", pairs, "outageMillis", outages)));
+        boolean failed =
+                pairs.stream().flatMap(pair -> pair.windows().stream()).anyMatch(window -> window.failures() > 0);
+        return failed || !complete ? 1 : 0;
+    }
+
+    private void checkOptions() {
+        if (!(seconds > 0) || repeat < 1) {
             throw new ParameterException(spec.commandLine(), "--seconds and --repeat must be positive.");
+        }
+        if (fsyncMillis < 0 || failovers < 0 || roundTrips.stream().anyMatch(millis -> millis < 0)) {
+            throw new ParameterException(spec.commandLine(), "--rtt, --fsync and --failovers must not be negative.");
+        }
+        if (failovers > 0 && !roundTrips.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), "The relays of --rtt hide that a node is gone. Measure --failovers without.");
         }
         if (with.contains(OURS)) {
             throw new ParameterException(
@@ -134,38 +202,8 @@ final class Comparison implements Callable<Integer> {
                     spec.commandLine(),
                     "--variants is " + variants + ". List each once, and not " + OURS + " or another system.");
         }
+        loads = loads.stream().distinct().toList();
         loads.forEach(this::load);
-        if (driver.isEmpty()) {
-            driver = List.of(System.getProperty("benchmarks.driver", "benchmarks/peers/drive"));
-            if (!canRunAll()) {
-                return CommandLine.ExitCode.USAGE;
-            }
-        }
-        PrintWriter out = spec.commandLine().getOut();
-        List<Pair> pairs = new ArrayList<>();
-        List<Driver> ours = new ArrayList<>();
-        try {
-            for (String variant :
-                    Stream.concat(Stream.of(OURS), variants.stream()).toList()) {
-                Driver next = new Driver(driver, variant, port + PORTS_EACH * ours.size());
-                ours.add(next);
-                out.println(variant + ": " + next.settings());
-                warmUp(next);
-            }
-            for (String system : with) {
-                try (Driver theirs = new Driver(driver, system, port + PORTS_EACH * (ours.size() + pairs.size()))) {
-                    pairs.add(compare(ours, theirs, system, out));
-                }
-            }
-        } catch (IOException failure) {
-            spec.commandLine().getErr().println(failure.getMessage());
-        } finally {
-            ours.forEach(Driver::close);
-        }
-        out.println(new ObjectMapper().writeValueAsString(Map.of("benchmark", "compare", "pairs", pairs)));
-        boolean failed =
-                pairs.stream().flatMap(pair -> pair.windows().stream()).anyMatch(window -> window.failures() > 0);
-        return failed || pairs.size() < with.size() ? 1 : 0;
     }
 
     /** Lets the default driver report a missing system now, instead of half an hour into the run. */
@@ -174,29 +212,73 @@ final class Comparison implements Callable<Integer> {
         command.add("--check");
         command.addAll(variants);
         command.addAll(with);
-        return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
+        ProcessBuilder check = new ProcessBuilder(command).inheritIO();
+        check.environment().putAll(environment());
+        return check.start().waitFor() == 0;
     }
 
-    private void warmUp(Driver system) throws IOException {
-        for (int i = 0; i * seconds < warmUp; i++) {
-            Window unused = system.measure(load(loads.get(i % loads.size())), seconds, othersMax);
+    private Map<String, String> environment() {
+        Map<String, String> variables = new HashMap<>();
+        if (!roundTrips.isEmpty()) {
+            variables.put("BENCHMARK_RELAYS", "on");
+        }
+        if (fsyncMillis > 0) {
+            variables.put("BENCHMARK_FSYNC_MICROS", String.valueOf(Math.round(fsyncMillis * 1_000)));
+        }
+        return variables;
+    }
+
+    private void warmUp(Driver system, int duration) throws IOException {
+        for (int second = 0; second < duration; second++) {
+            Window unused = system.measure(load(loads.get(second % loads.size())), 1, othersMax);
         }
     }
 
-    private Pair compare(List<Driver> ours, Driver theirs, String system, PrintWriter out) throws Exception {
-        String settings = theirs.settings();
-        out.printf("%n%s: %s%n%s%n", system, settings, Window.HEAD);
-        warmUp(theirs);
+    private void failOver(Driver system, Map<String, Quartiles> outages, PrintWriter out) throws IOException {
+        double[] millis = new double[failovers];
+        for (int i = 0; i < failovers; i++) {
+            millis[i] = system.failover();
+        }
+        if (failovers > 0) {
+            Quartiles outage = Quartiles.of(DoubleStream.of(millis));
+            outages.put(system.system(), outage);
+            out.printf(
+                    "%nFailover of %s: %s ms, from %s%n", system.system(), outage.format(0), Arrays.toString(millis));
+        }
+    }
+
+    private boolean pauses(Driver idle) {
+        if (pause != null) {
+            return pause.contains(idle.system());
+        }
+        return idle.system().equals("aeron")
+                || (seconds <= PAUSE_SECONDS_MAX && !idle.system().equals("ratis"));
+    }
+
+    private Pair compare(List<Driver> ours, Driver theirs, String settings, double roundTrip, PrintWriter out)
+            throws Exception {
+        String name = theirs.system() + (roundTrips.isEmpty() ? "" : " with a round trip of " + roundTrip + " ms");
+        out.printf("%n%s: %s%n%s%n", name, settings, Window.HEAD);
         List<Driver> order = new ArrayList<>(ours);
         order.add(theirs);
+        if (!roundTrips.isEmpty()) {
+            for (Driver each : order) {
+                each.roundTrip(roundTrip);
+                warmUp(each, Math.min(warmUp, ours.contains(each) ? RELEARN_SECONDS : 1));
+            }
+        }
         List<Window> windows = new ArrayList<>();
+        Map<Window.Work, List<Window>> alike = new LinkedHashMap<>();
         for (int pass = 0; pass < repeat; pass++) {
             for (String load : loads) {
                 for (Driver next : order) {
-                    Callable<Window> measure = () -> next.measure(load(load), seconds, othersMax);
-                    boolean paused = pause.contains(system) && !next.equals(theirs);
-                    Window window = paused ? theirs.pauseDuring(measure) : measure.call();
+                    List<Driver> idle = order.stream()
+                            .filter(each -> !each.equals(next) && pauses(each))
+                            .toList();
+                    Window window = Driver.pauseDuring(idle, () -> next.measure(load(load), seconds, othersMax));
                     windows.add(window);
+                    alike.computeIfAbsent(window.work(), any -> new ArrayList<>())
+                            .add(window);
                     out.println(window.row());
                 }
             }
@@ -204,22 +286,22 @@ final class Comparison implements Callable<Integer> {
             Collections.rotate(order, 1);
         }
         // In the order of the first pass.
-        List<Medians> medians = Medians.of(windows);
+        List<List<Window>> series = List.copyOf(alike.values());
         List<Ratio> ratios = new ArrayList<>();
-        for (int first = 0; first < medians.size(); first += order.size()) {
-            Medians other = medians.get(first + ours.size());
-            medians.subList(first, first + ours.size()).forEach(own -> ratios.add(new Ratio(own, other)));
+        for (int first = 0; first < series.size(); first += order.size()) {
+            List<Window> other = series.get(first + ours.size());
+            series.subList(first, first + ours.size()).forEach(own -> ratios.add(Ratio.of(own, other)));
         }
-        out.printf("%nMedians, and the ratio of %s to %s:%n%s%n", OURS, system, Medians.HEAD);
+        out.printf("%nMedians and (quartiles), and the ratio of %s to %s:%n%s%n", OURS, name, Medians.HEAD);
         ratios.forEach(ratio -> out.println(ratio.rows()));
-        return new Pair(system, settings, windows, ratios);
+        return new Pair(theirs.system(), settings, roundTrip, windows, ratios);
     }
 
     private Load load(String name) {
         Load load = LOADS.get(name);
         if (load == null) {
             throw new ParameterException(
-                    spec.commandLine(), "--loads contains " + name + ". Use 1, 64, 256, 1KiB or read.");
+                    spec.commandLine(), "--loads contains " + name + ". Use 1, 64, 256, 1KiB, read or slow.");
         }
         return load;
     }

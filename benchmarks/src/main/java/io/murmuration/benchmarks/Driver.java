@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -29,7 +30,7 @@ final class Driver implements AutoCloseable {
     /** Generous, because a custom driver may build its system before it first responds. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(15);
     /** Lets nodes exchange heartbeats between two pauses, so that the pauses do not add up to a timeout. */
-    private static final long RESUME_MILLIS = 300;
+    private static final long RESUME_MILLIS = 100;
 
     private final String system;
     private final Process process;
@@ -40,11 +41,16 @@ final class Driver implements AutoCloseable {
     record Load(String operation, int open, int payload) {}
 
     Driver(List<String> command, String system, int firstPort) throws IOException {
+        this(command, system, firstPort, Map.of());
+    }
+
+    Driver(List<String> command, String system, int firstPort, Map<String, String> environment) throws IOException {
         this.system = system;
-        process = new ProcessBuilder(Stream.concat(command.stream(), Stream.of(system, "" + firstPort))
+        ProcessBuilder builder = new ProcessBuilder(Stream.concat(command.stream(), Stream.of(system, "" + firstPort))
                         .toList())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().putAll(environment);
+        process = builder.start();
         requests = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
         answers = process.inputReader(StandardCharsets.UTF_8);
     }
@@ -54,13 +60,31 @@ final class Driver implements AutoCloseable {
         return ask("settings", RESPONSE_TIMEOUT);
     }
 
+    String system() {
+        return system;
+    }
+
+    /** Sets the round trip between the nodes. */
+    void roundTrip(double millis) throws IOException {
+        String unused = ask("rtt " + decimal(millis), RESPONSE_TIMEOUT);
+    }
+
+    /** Kills and restarts the leader, and returns the outage in milliseconds. */
+    double failover() throws IOException {
+        return Double.parseDouble(ask("kill", RESPONSE_TIMEOUT));
+    }
+
+    private static String decimal(double number) {
+        return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
+    }
+
     /** Measures one window, and marks it if other work used more than {@code othersMax} percent of a core. */
-    Window measure(Load load, int seconds, long othersMax) throws IOException {
+    Window measure(Load load, double seconds, long othersMax) throws IOException {
         List<ProcessHandle> own = processes();
         CpuTimes before = CpuTimes.now(own.stream());
         JsonNode response = JSON.readTree(ask(
-                load.operation() + " " + load.open() + " " + load.payload() + " " + seconds,
-                RESPONSE_TIMEOUT.plusSeconds(seconds)));
+                load.operation() + " " + load.open() + " " + load.payload() + " " + decimal(seconds),
+                RESPONSE_TIMEOUT.plusSeconds((long) seconds)));
         CpuTimes after = CpuTimes.now(own.stream());
         long perSecond = response.required("opsPerSec").asLong();
         Map<String, Double> cpu = new LinkedHashMap<>();
@@ -86,9 +110,15 @@ final class Driver implements AutoCloseable {
                 others + stolen > othersMax);
     }
 
-    /** Pauses all of this system's processes while the other system is measured. */
-    Window pauseDuring(Callable<Window> other) throws Exception {
-        String pids = processes().stream().map(each -> " " + each.pid()).collect(Collectors.joining());
+    /** Pauses all processes of these systems while another is measured. */
+    static Window pauseDuring(List<Driver> idle, Callable<Window> other) throws Exception {
+        if (idle.isEmpty()) {
+            return other.call();
+        }
+        String pids = idle.stream()
+                .flatMap(each -> each.processes().stream())
+                .map(each -> " " + each.pid())
+                .collect(Collectors.joining());
         // The shell resumes them when its input ends, which also happens if this process is killed.
         String script = "trap '' INT TERM PIPE; kill -STOP" + pids + "; echo; read end; kill -CONT" + pids;
         Process guard = new ProcessBuilder("sh", "-c", script).start();

@@ -47,33 +47,30 @@ final class Pairs {
                 "%s (%d rounds, %,.0f and %,.0f commands per window, other load %.0f%% of a core)%n",
                 title,
                 count,
-                quantile(rounds, each -> each.side().commands(), 0.5),
-                quantile(rounds, each -> each.base().commands(), 0.5),
-                quantile(
+                median(rounds, each -> each.side().commands()),
+                median(rounds, each -> each.base().commands()),
+                median(
                         rounds,
-                        each -> Math.max(each.side().others(), each.base().others()),
-                        0.5));
+                        each -> Math.max(each.side().others(), each.base().others())));
         print(out, "commands per second", rounds, Sample::perSecond);
         print(out, "CPU ns per command", rounds, Sample::cpuNanosEach);
     }
 
     private static void print(PrintWriter out, String name, List<Round> rounds, ToDoubleFunction<Sample> figure) {
-        ToDoubleFunction<Round> ratio = each -> figure.applyAsDouble(each.side()) / figure.applyAsDouble(each.base());
+        Quartiles ratio = Quartiles.of(rounds.stream()
+                .mapToDouble(each -> figure.applyAsDouble(each.side()) / figure.applyAsDouble(each.base())));
         out.printf(
                 Locale.ROOT,
                 "  %-20s %,10.0f against %,10.0f, ratio %.3f (quartiles %.3f to %.3f)%n",
                 name,
-                quantile(rounds, each -> figure.applyAsDouble(each.side()), 0.5),
-                quantile(rounds, each -> figure.applyAsDouble(each.base()), 0.5),
-                quantile(rounds, ratio, 0.5),
-                quantile(rounds, ratio, 0.25),
-                quantile(rounds, ratio, 0.75));
+                median(rounds, each -> figure.applyAsDouble(each.side())),
+                median(rounds, each -> figure.applyAsDouble(each.base())),
+                ratio.median(),
+                ratio.lower(),
+                ratio.upper());
     }
 
-    private static double quantile(List<Round> rounds, ToDoubleFunction<Round> figure, double share) {
-        double[] sorted = rounds.stream().mapToDouble(figure).sorted().toArray();
-        double at = share * (sorted.length - 1);
-        int below = (int) at;
-        return sorted[below] + (at - below) * (sorted[(int) Math.ceil(at)] - sorted[below]);
+    private static double median(List<Round> rounds, ToDoubleFunction<Round> figure) {
+        return Quartiles.of(rounds.stream().mapToDouble(figure)).median();
     }
 }

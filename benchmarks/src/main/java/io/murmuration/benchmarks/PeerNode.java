@@ -2,6 +2,9 @@ package io.murmuration.benchmarks;
 
 import io.murmuration.Group;
 import io.murmuration.Replica;
+import io.murmuration.benchmarks.peers.MurmurationAdapter;
+import io.murmuration.benchmarks.peers.Ports;
+import io.murmuration.benchmarks.peers.TcpClient;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
@@ -18,11 +21,6 @@ import java.util.concurrent.CompletionStage;
  * counters are spread over that many groups.
  */
 final class PeerNode {
-    private static final int NODES = 3;
-    private static final int PORTS_EACH = 20;
-    private static final int FRONT = 1;
-    private static final int ARTERY = 2;
-
     /** The key of the sum of all counters. */
     private static final long SUM = -1;
 
@@ -38,12 +36,12 @@ final class PeerNode {
             System.exit(2);
         }
         int id = Integer.parseInt(arguments[0]);
-        int base = Integer.parseInt(arguments[1]);
+        Ports ports = new Ports(Integer.parseInt(arguments[1]));
         List<String> members = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
-        for (int i = 0; i < NODES; i++) {
+        for (int i = 0; i < Ports.NODES; i++) {
             members.add("n" + i);
-            addresses.add("n" + i + "=127.0.0.1:" + (base + PORTS_EACH * i + ARTERY));
+            addresses.add("n" + i + "=127.0.0.1:" + ports.advertised(i, MurmurationAdapter.ARTERY));
         }
         List<String> options = new ArrayList<>(List.of(
                 "--node",
@@ -52,6 +50,8 @@ final class PeerNode {
                 String.join(",", members),
                 "--addresses",
                 String.join(",", addresses),
+                "--bind",
+                ports.address(id, MurmurationAdapter.ARTERY),
                 "--data-dir",
                 arguments[2] + "/data",
                 "-Dmurmuration.bootstrap.management=off",
@@ -67,7 +67,7 @@ final class PeerNode {
                     .map(group -> node.start(Group.of(group, machine)))
                     .toList();
             try {
-                PeerFront.serve(base + PORTS_EACH * id + FRONT, data -> handle(counters, data));
+                PeerFront.serve(ports.of(id, TcpClient.PORT), data -> handle(counters, data));
             } catch (IOException e) {
                 throw new IllegalStateException(
                         "The front end of node " + id + " cannot bind its port. Choose another BASE_PORT.", e);

@@ -27,6 +27,8 @@ final class ComparisonTest {
             esac
             while read what open rest; do
               if [ $what = settings ]; then echo "at $1"; continue; fi
+              if [ $what = rtt ]; then n=$((n / open)); echo ok; continue; fi
+              if [ $what = kill ]; then e=$((e + n)); echo $e; continue; fi
               printf '{"opsPerSec":%d,"p50us":%d,"errors":%d,' $((n * open)) $((500 - n)) $e
               echo '"p99us":7,"p999us":8,"maxUs":9,"cpuLeader":0.5,"cpuFollower":0.2,"cpuClient":0.1}'
             done
@@ -68,6 +70,24 @@ final class ComparisonTest {
     }
 
     @Test
+    void repeatsTheComparisonAtEachRoundTrip() throws Exception {
+        assertThat(run("slow", "--loads=1", "--rtt=1,20")).isZero();
+
+        assertThat(pairs())
+                .map(pair -> pair.get("rtt") + " " + pair.at("/ratios/0/ours/perSecond") + " "
+                        + pair.at("/ratios/0/theirs/perSecond") + " " + pair.at("/ratios/0/passes/median"))
+                .containsExactly("1.0 300 100 3.0", "20.0 15 5 3.0");
+    }
+
+    @Test
+    void reportsTheQuartilesOfEachSystemsFailovers() {
+        assertThat(run("slow", "--loads=1", "--failovers=5")).isZero();
+
+        assertThat(out.toString())
+                .contains("Failover of slow: 300 (200 to 400) ms", "Failover of murmuration: 900 (600 to 1200) ms");
+    }
+
+    @Test
     void refusesAnUnknownLoadAndARepeatedVariant() {
         assertThat(run("slow", "--loads=65")).isEqualTo(2);
         assertThat(run("slow", "--variants=tls,tls")).isEqualTo(2);
@@ -104,7 +124,7 @@ final class ComparisonTest {
                 Driver ours = new Driver(List.of("sh", "-c", DRIVER), "murmuration", 0)) {
             Path status = Path.of("/proc", polling.settings(), "status");
 
-            Window window = polling.pauseDuring(() -> {
+            Window window = Driver.pauseDuring(List.of(polling), () -> {
                 await().until(() -> Files.readString(status).contains("(stopped)"));
                 return ours.measure(new Driver.Load("add", 1, 64), 1, 10);
             });
@@ -117,7 +137,8 @@ final class ComparisonTest {
     private int run(String with, String... options) {
         String[] arguments = Stream.concat(
                         Stream.of(options),
-                        Stream.of("--with=" + with, "--repeat=2", "--warm-up=1", "--", "sh", "-c", DRIVER))
+                        Stream.of(
+                                "--with=" + with, "--repeat=2", "--warm-up=1", "--seconds=1", "--", "sh", "-c", DRIVER))
                 .toArray(String[]::new);
         return Comparison.run(new PrintWriter(out, true), new PrintWriter(errors, true), arguments);
     }

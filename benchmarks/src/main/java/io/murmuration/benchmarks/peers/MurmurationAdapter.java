@@ -2,9 +2,13 @@ package io.murmuration.benchmarks.peers;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** Runs Murmuration through {@code benchmarks/node}, whose path is in the system property {@code benchmarks.node}. */
 public final class MurmurationAdapter implements PeerAdapter {
+    /** The offset of Artery among a node's ports. */
+    public static final int ARTERY = 2;
+
     public MurmurationAdapter() {}
 
     @Override
@@ -19,6 +23,11 @@ public final class MurmurationAdapter implements PeerAdapter {
                 String.valueOf(node),
                 String.valueOf(ports.base()),
                 directory.toString());
+    }
+
+    @Override
+    public OptionalInt peerPort() {
+        return OptionalInt.of(ARTERY);
     }
 
     @Override

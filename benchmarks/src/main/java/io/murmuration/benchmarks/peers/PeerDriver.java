@@ -1,16 +1,13 @@
 package io.murmuration.benchmarks.peers;
 
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Scanner;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,19 +20,21 @@ import org.HdrHistogram.Histogram;
 final class PeerDriver {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
-    /** Unmeasured load before each window, because the system was idle during the other system's window. */
-    private static final long SETTLE_MILLIS = 300;
-    /** Makes Linux kill the nodes even if this process gets SIGKILL. */
-    private static final Path SETPRIV = Path.of("/usr/bin/setpriv");
+    /** Unmeasured load before each window, as a share of its length, because the system was idle or paused. */
+    private static final double SETTLE_SHARE = 0.15;
+    /** The time that a killed node gets to start and catch up. */
+    private static final Duration REJOIN = Duration.ofSeconds(8);
 
     private final PeerAdapter adapter;
     private final Ports ports;
-    /** Also read by the shutdown hook. */
-    private final List<Process> nodes = new CopyOnWriteArrayList<>();
+    private final PeerNodes nodes;
+    private final List<DelayRelay> relays = new ArrayList<>();
 
-    private PeerDriver(PeerAdapter adapter, Ports ports) {
+    private PeerDriver(PeerAdapter adapter, Ports ports, Path directory) {
         this.adapter = adapter;
         this.ports = ports;
+        long fsyncDelay = Long.parseLong(System.getenv().getOrDefault("BENCHMARK_FSYNC_MICROS", "0"));
+        this.nodes = new PeerNodes(adapter, ports, directory, fsyncDelay);
     }
 
     /** Takes the adapter's class name, the first port and an empty directory. */
@@ -49,7 +48,7 @@ final class PeerDriver {
                     .asSubclass(PeerAdapter.class)
                     .getConstructor()
                     .newInstance();
-            new PeerDriver(adapter, new Ports(Integer.parseInt(arguments[1]))).run(Path.of(arguments[2]), responses);
+            new PeerDriver(adapter, new Ports(Integer.parseInt(arguments[1])), Path.of(arguments[2])).run(responses);
         } catch (Throwable failure) {
             failure.printStackTrace();
             status = 1;
@@ -58,54 +57,78 @@ final class PeerDriver {
         System.exit(status);
     }
 
-    private void run(Path directory, PrintStream responses) throws IOException, InterruptedException {
-        Runtime.getRuntime().addShutdownHook(new Thread(this::killNodes));
+    private void run(PrintStream responses) throws Exception {
+        Runtime.getRuntime().addShutdownHook(new Thread(nodes::killAll));
         for (int node = 0; node < Ports.NODES; node++) {
-            startNode(node, directory);
+            if (Ports.RELAYED) {
+                int offset = adapter.peerPort()
+                        .orElseThrow(() -> new IllegalStateException(
+                                "This adapter cannot delay the network. Use --rtt with jgroups and etcd."));
+                relays.add(new DelayRelay(
+                        ports.advertised(node, offset), ports.of(node, offset), Double.POSITIVE_INFINITY));
+            }
+            nodes.start(node);
         }
         try (PeerClient client = adapter.client(ports);
-                Scanner requests = new Scanner(System.in, StandardCharsets.UTF_8)) {
+                Scanner requests = new Scanner(System.in, StandardCharsets.UTF_8).useLocale(Locale.ROOT)) {
             awaitFirstCommand(client);
             while (requests.hasNext()) {
                 String operation = requests.next();
                 responses.println(
                         switch (operation) {
                             case "settings" -> adapter.settings();
-                            case "add", "read" ->
-                                window(client, operation, requests.nextInt(), requests.nextInt(), requests.nextInt());
+                            case "add", "read" -> window(client, operation, requests);
+                            case "slow" -> windowWithSlowFollower(client, requests);
+                            case "rtt" -> roundTrip(requests.nextDouble());
+                            case "kill" -> failover(client);
                             default ->
-                                throw new IllegalArgumentException(
-                                        "Unknown request " + operation + ". Use settings, add or read.");
+                                throw new IllegalArgumentException("Unknown request " + operation
+                                        + ". Use settings, add, read, slow, rtt or kill.");
                         });
             }
         }
     }
 
-    private void startNode(int node, Path directory) throws IOException {
-        List<String> command = new ArrayList<>();
-        if (Files.isExecutable(SETPRIV)) {
-            command.addAll(List.of(SETPRIV.toString(), "--pdeathsig", "KILL"));
-        }
-        command.addAll(adapter.command(node, ports, Files.createDirectory(directory.resolve("n" + node))));
-        nodes.add(new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("n" + node + ".log").toFile())
-                .start());
+    private String roundTrip(double millis) {
+        relays.forEach(relay -> relay.roundTrip(millis));
+        return "ok";
     }
 
-    private void killNodes() {
-        nodes.forEach(Process::destroyForcibly);
-        nodes.forEach(node ->
-                node.onExit().completeOnTimeout(node, 10, TimeUnit.SECONDS).join());
-        adapter.cleanUp(ports);
+    @SuppressWarnings("try") // The resource only has to stay open.
+    private String windowWithSlowFollower(PeerClient client, Scanner request) throws Exception {
+        try (AutoCloseable slowed = nodes.slowDown((client.leader() + 1) % Ports.NODES)) {
+            return window(client, "add", request);
+        }
+    }
+
+    /** Kills the leader, and returns the milliseconds until a later command has succeeded. */
+    private String failover(PeerClient client) throws Exception {
+        PeerLoad load = new PeerLoad(key -> client.add(key, 64), 1);
+        load.start();
+        TimeUnit.SECONDS.sleep(1);
+        int leader = client.leader();
+        long killedAt = System.nanoTime();
+        nodes.kill(leader);
+        long recoveredAt = load.nextSuccess().get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        drain(load);
+        nodes.start(leader);
+        TimeUnit.SECONDS.sleep(REJOIN.toSeconds());
+        awaitFirstCommand(client);
+        return String.valueOf(TimeUnit.NANOSECONDS.toMillis(recoveredAt - killedAt));
+    }
+
+    private static void drain(PeerLoad load) throws InterruptedException {
+        if (!load.stop(DRAIN_TIMEOUT)) {
+            throw new IllegalStateException(
+                    "Requests are still in flight " + DRAIN_TIMEOUT.toSeconds() + " s after their window.");
+        }
     }
 
     private void awaitFirstCommand(PeerClient client) throws InterruptedException {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         Exception last = null;
         while (System.nanoTime() - deadline < 0) {
-            if (!nodes.stream().allMatch(Process::isAlive)) {
+            if (!nodes.areAlive()) {
                 throw new IllegalStateException("A node exited during startup. Its log follows.");
             }
             try {
@@ -122,24 +145,23 @@ final class PeerDriver {
                 "No command succeeded within " + START_TIMEOUT.toSeconds() + " s. The node logs follow.", last);
     }
 
-    private String window(PeerClient client, String operation, int inFlight, int commandBytes, int seconds)
-            throws InterruptedException {
+    private String window(PeerClient client, String operation, Scanner request) throws InterruptedException {
+        int inFlight = request.nextInt();
+        int commandBytes = request.nextInt();
+        long millis = Math.round(request.nextDouble() * 1_000);
         PeerLoad load =
                 new PeerLoad(operation.equals("read") ? client::read : key -> client.add(key, commandBytes), inFlight);
         load.start();
-        TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(Math.round(SETTLE_SHARE * millis));
         int leader = client.leader();
         Cpu before = cpu(leader);
         PeerLoad.Sample unused = load.sample();
         long start = System.nanoTime();
-        TimeUnit.SECONDS.sleep(seconds);
+        TimeUnit.MILLISECONDS.sleep(millis);
         PeerLoad.Sample sample = load.sample();
         double nanos = (double) (System.nanoTime() - start);
         Cpu after = cpu(leader);
-        if (!load.stop(DRAIN_TIMEOUT)) {
-            throw new IllegalStateException(
-                    "Requests are still in flight " + DRAIN_TIMEOUT.toSeconds() + " s after their window.");
-        }
+        drain(load);
         if (sample.failures() > 0) {
             System.err.println(sample.failures() + " requests failed, the last with " + sample.lastFailure());
         }
@@ -166,17 +188,13 @@ final class PeerDriver {
         long onLeader = 0;
         long onFollowers = 0;
         for (int node = 0; node < Ports.NODES; node++) {
-            long used = cpuNanos(nodes.get(node).toHandle());
+            long used = nodes.cpuNanos(node);
             if (node == leader) {
                 onLeader = used;
             } else {
                 onFollowers += used;
             }
         }
-        return new Cpu(onLeader, onFollowers, cpuNanos(ProcessHandle.current()));
-    }
-
-    private static long cpuNanos(ProcessHandle process) {
-        return process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
+        return new Cpu(onLeader, onFollowers, PeerNodes.cpuNanos(ProcessHandle.current()));
     }
 }

@@ -24,6 +24,10 @@ final class PeerLoad {
     private final CountDownLatch drained;
     private volatile String lastFailure = "";
     private volatile boolean stopped;
+    /** When the first request that was sent after {@link #markedAt} succeeded. */
+    private final CompletableFuture<Long> recoveredAt = new CompletableFuture<>();
+
+    private volatile long markedAt = Long.MAX_VALUE;
 
     /** The latencies of the requests that succeeded in an interval, and the number that failed. */
     record Sample(Histogram nanos, long failures, String lastFailure) {}
@@ -44,6 +48,12 @@ final class PeerLoad {
     /** Returns what completed since the previous sample. */
     Sample sample() {
         return new Sample(nanos.getIntervalHistogram(), failures.sumThenReset(), lastFailure);
+    }
+
+    /** Returns the time at which the first request that is sent from now on succeeds. Call it once. */
+    CompletableFuture<Long> nextSuccess() {
+        markedAt = System.nanoTime();
+        return recoveredAt;
     }
 
     /** Stops sending, and returns whether all requests completed in time. */
@@ -67,6 +77,9 @@ final class PeerLoad {
         CompletableFuture<Long> unused = reply.whenComplete((value, failure) -> {
             if (failure == null) {
                 nanos.recordValue(System.nanoTime() - sent);
+                if (sent > markedAt) {
+                    recoveredAt.complete(System.nanoTime());
+                }
                 send(number + 1);
             } else {
                 failures.increment();

@@ -5,6 +5,7 @@ import io.murmuration.benchmarks.peers.PeerClient;
 import io.murmuration.benchmarks.peers.Ports;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -29,7 +30,7 @@ public final class EtcdAdapter implements PeerAdapter {
                 "--data-dir=" + directory.resolve("data"),
                 "--logger=zap",
                 "--log-level=error",
-                "--listen-peer-urls=" + peerUrl(ports, node),
+                "--listen-peer-urls=http://" + ports.address(node, 0),
                 "--initial-advertise-peer-urls=" + peerUrl(ports, node),
                 "--listen-client-urls=" + clientUrl(ports, node),
                 "--advertise-client-urls=" + clientUrl(ports, node),
@@ -38,12 +39,17 @@ public final class EtcdAdapter implements PeerAdapter {
     }
 
     @Override
+    public OptionalInt peerPort() {
+        return OptionalInt.of(0);
+    }
+
+    @Override
     public PeerClient client(Ports ports) {
         return new EtcdClient(ports);
     }
 
     private static String peerUrl(Ports ports, int node) {
-        return "http://" + ports.address(node, 0);
+        return "http://" + Ports.HOST + ":" + ports.advertised(node, 0);
     }
 
     static String clientUrl(Ports ports, int node) {

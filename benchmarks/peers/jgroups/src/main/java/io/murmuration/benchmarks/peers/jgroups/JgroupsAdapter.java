@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -34,6 +35,11 @@ public final class JgroupsAdapter extends JvmAdapter {
     }
 
     @Override
+    public OptionalInt peerPort() {
+        return OptionalInt.of(0);
+    }
+
+    @Override
     public PeerClient client(Ports ports) {
         return new TcpClient(ports);
     }
@@ -50,11 +56,11 @@ public final class JgroupsAdapter extends JvmAdapter {
 
     private static String stack(String name, int node, Ports ports, Path directory) {
         String hosts = IntStream.range(0, Ports.NODES)
-                .mapToObj(each -> Ports.HOST + "[" + ports.of(each, 0) + "]")
+                .mapToObj(each -> Ports.HOST + "[" + ports.advertised(each, 0) + "]")
                 .collect(Collectors.joining(","));
         return String.format(Locale.ROOT, """
                 <config xmlns="urn:org:jgroups">
-                  <TCP bind_addr="127.0.0.1" bind_port="%d" port_range="0" diag.enabled="false"
+                  <TCP bind_addr="127.0.0.1" bind_port="%d" external_port="%d" port_range="0" diag.enabled="false"
                        thread_pool.min_threads="0" thread_pool.max_threads="200" thread_pool.keep_alive_time="30000"/>
                   <TCPPING async_discovery="true" initial_hosts="%s" port_range="0"/>
                   <MERGE3 min_interval="10s" max_interval="30s"/>
@@ -74,7 +80,7 @@ public final class JgroupsAdapter extends JvmAdapter {
                              log_dir="%s" log_prefix="raft" log_use_fsync="true" max_log_size="64000000"/>
                   <raft.REDIRECT/>
                 </config>
-                """, ports.of(node, 0), hosts, name, directory);
+                """, ports.of(node, 0), ports.advertised(node, 0), hosts, name, directory);
     }
 
     private static CompletionStage<Long> handle(RaftHandle raft, int node, byte[] data) {
