@@ -192,7 +192,12 @@ final class Progress {
     boolean windowOpen() {
         return state == State.REPLICATING
                 && ((flights.size() < WINDOW_MESSAGES && bytes < WINDOW_BYTES)
-                        || (trips.isDistant() && flights.size() < DISTANT_WINDOW_MESSAGES && bytes < distantBytes));
+                        || (needsWideWindow() && flights.size() < DISTANT_WINDOW_MESSAGES && bytes < distantBytes));
+    }
+
+    /** Large messages keep the wide window while they queue: they cannot be batched, and closing it drains the link. */
+    private boolean needsWideWindow() {
+        return trips.isDistant() || (trips.hasDistance() && 2 * bytes >= flights.size() * Replication.MESSAGE_BYTES);
     }
 
     /** When to send the commit index alone, unless another message carries it first. */

@@ -13,6 +13,10 @@ final class PipelineMutants {
                 Mutant.of("load taken for distance", "pipelining", "a busy group sends small batches")
                         .patch("core/model/time/RoundTrips.java", " && queueing() <= base()", "")
                         .caughtByUnitTest(TESTS + "admitsOneBatchAtATimeUnderLoad"),
+                Mutant.of("window closes on a full link", "pipelining", "catch-up leaves a distant link idle")
+                        .patch("core/log/Progress.java", "trips.hasDistance() &&", "trips.isDistant() &&")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.SteadyClusterTest#"
+                                + "aFollowerThatCatchesUpKeepsASaturatedLinkBusy"),
                 Mutant.of("pipelining to a silent peer", "pipelining", "more commands get an unknown outcome")
                         .patch("core/model/time/Pipeline.java", "&& now - oldest.at() <= 2 * trips.base()", "")
                         .caughtByUnitTest(TESTS + "admitsNothingWhileAnAnswerIsOverdue"),

@@ -100,6 +100,31 @@ final class SteadyClusterTest {
     }
 
     @Test
+    void aFollowerThatCatchesUpKeepsASaturatedLinkBusy() {
+        SteadyCluster cluster = new SteadyCluster(20 * MILLI, FSYNC, 50_000);
+        SimNode behind = cluster.followers().get(0);
+        cluster.cutOff = behind;
+        for (int burst = 0; burst < 2; burst++) {
+            for (int i = 0; i < 300; i++) {
+                cluster.call(cluster.leader(), true, call -> {});
+            }
+            cluster.run(1_000 * MILLI);
+        }
+        cluster.cutOff = null;
+        cluster.perMessage = 2 * MILLI;
+        for (long ramp = behind.log().last().index() + 50; behind.log().last().index() < ramp; ) {
+            cluster.run(MILLI);
+        }
+        long before = behind.log().last().index();
+
+        cluster.run(400 * MILLI);
+
+        assertThat(behind.log().last().index() - before)
+                .as("of the 400 entries that the link carries")
+                .isGreaterThan(370);
+    }
+
+    @Test
     void aBatchCostsFourMessagesAndThreeFsyncs() {
         assertThat(costOfOne(true, true)).isEqualTo(Map.of("AppendEntries", 2, "Matched", 2, "fsync", 3));
         assertThat(costOfOne(false, true))

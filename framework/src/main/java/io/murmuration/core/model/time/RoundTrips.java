@@ -34,7 +34,12 @@ public final class RoundTrips {
 
     /** Whether messages spend most of their time traveling, so that more in flight would not delay each other. */
     public boolean isDistant() {
-        return base() >= DISTANT_NANOS && queueing() <= base();
+        return hasDistance() && queueing() <= base();
+    }
+
+    /** Whether even the shortest round trip is long, whatever the time in queues. */
+    public boolean hasDistance() {
+        return base() >= DISTANT_NANOS;
     }
 
     long base() {
