@@ -48,6 +48,7 @@ final class QueryTracker {
 
     private List<String> nodes;
     private @Nullable String preferred;
+    private @Nullable String lastAnswered;
     private int turn;
     private long retries;
     /** Until when each node is skipped. Bounded by the list of nodes. */
@@ -172,6 +173,12 @@ final class QueryTracker {
 
     /** The next node that is not being skipped, preferably not the one that was tried last. */
     private String next(Asked asked, long now) {
+        String alive = lastAnswered;
+        // A dead node is noticed only after the hold time, so a long poll is never used to probe one.
+        boolean held = asked.hold != null && !asked.hold.isZero();
+        if (held && alive != null && !alive.equals(asked.node) && isTarget(alive) && !avoided.containsKey(alive)) {
+            return alive;
+        }
         String first = preferred;
         if (first != null && !first.equals(asked.node) && maySend(first, now)) {
             return first;
@@ -218,6 +225,7 @@ final class QueryTracker {
             return;
         }
         avoided.remove(from);
+        lastAnswered = from;
         Asked asked = open.get(answer.id());
         if (asked != null) {
             remove(asked);

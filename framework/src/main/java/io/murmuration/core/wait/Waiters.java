@@ -17,6 +17,12 @@ public final class Waiters {
     /** The estimated cost of a sweep's messages and timer. */
     private static final long SWEEP_COST_NANOS = 50_000;
 
+    /** The estimated cost of handling one answer of a sweep on the Gateway's thread. */
+    private static final long ANSWER_COST_NANOS = 100;
+
+    /** The estimated cost, on all nodes, of the linearizable read that the waiters of one batch share. */
+    private static final long READ_COST_NANOS = 400_000;
+
     private static final String NOT_CURRENT = "This node's replica is not a voter, is not running or does not keep up"
             + " with a leader, so other members hold waiting queries.";
 
@@ -31,6 +37,8 @@ public final class Waiters {
 
     /** When they are read even if the budget is used up. */
     private long arrivedDueAt = Deadline.NEVER;
+
+    private boolean arrivedResume;
 
     private long pausedUntil = Deadline.NEVER;
     private long unchargedNanos;
@@ -64,6 +72,7 @@ public final class Waiters {
             long delay = waiter.resumes ? Math.min(settings.pauseMaxNanos(), (waiter.deadline - now) / 2) : 0;
             arrivedDueAt = Deadline.earlier(arrived.isEmpty() ? Deadline.NEVER : arrivedDueAt, now + delay);
             arrived.add(waiter.watched);
+            arrivedResume |= waiter.resumes;
         }
     }
 
@@ -102,7 +111,7 @@ public final class Waiters {
 
     /** Ends a {@link Port#sweep}, with the answers to its first queries and the time that they took. */
     public void swept(Sweep sweep, List<Answer> answers, long index, long costNanos, long now) {
-        unchargedNanos += costNanos;
+        unchargedNanos += costNanos + answers.size() * ANSWER_COST_NANOS;
         if (local.swept(sweep, answers, index)) {
             unchargedNanos += SWEEP_COST_NANOS;
             charge(now);
@@ -147,6 +156,8 @@ public final class Waiters {
             local.begin(arrived);
             remote.begin(arrived, now);
             arrived.clear();
+            unchargedNanos += arrivedResume ? READ_COST_NANOS : 0;
+            arrivedResume = false;
         }
         local.step(now, mayWork);
         remote.step(now, mayWork);
