@@ -33,6 +33,7 @@
     <module>examples/counter</module>
     <module>examples/bank</module>
     <module>examples/inventory</module>
+    <module>examples/locks</module>
     <module>compatibility</module>
   </modules>
 

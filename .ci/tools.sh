@@ -78,6 +78,11 @@ install_postgres() {
     compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || has initdb || install_packages postgresql
 }
 
+# The generated TypeScript client needs Node.js 18 or newer, which Debian has since 12 and Ubuntu since 24.04.
+install_node() {
+    has node npm || install_packages nodejs npm
+}
+
 # Debian has no packages of the Kubernetes servers. Only these programs go on the PATH, not their libraries' tools.
 install_kubernetes() {
     local prefix=$PWD/target/kubernetes programs=(etcd kube-apiserver kube-controller-manager kubectl) program
