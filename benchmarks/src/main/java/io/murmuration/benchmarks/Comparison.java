@@ -84,7 +84,7 @@ final class Comparison implements Callable<Integer> {
     @Option(names = "--rtt", split = ",", description = "Round trips between the nodes, in ms (use --seconds 1).")
     private List<Double> roundTrips = List.of();
 
-    @Option(names = "--fsync", description = "Milliseconds to add to each fsync. Needs strace.")
+    @Option(names = "--fsync", description = "Milliseconds to add to each fsync. Needs a C compiler.")
     private double fsyncMillis;
 
     @Option(names = "--failovers", description = "How often to kill each system's leader after its windows.")

@@ -15,6 +15,9 @@ final class PeerNodes {
     /** Makes Linux kill the nodes even if this process gets SIGKILL. */
     private static final Path SETPRIV = Path.of("/usr/bin/setpriv");
 
+    /** The program that {@code peers/drive} compiles into the directory. */
+    private static final String SLOW_FSYNC = "slow-fsync";
+
     private final PeerAdapter adapter;
     private final Ports ports;
     private final Path directory;
@@ -32,10 +35,7 @@ final class PeerNodes {
     void start(int node) throws IOException {
         List<String> command = new ArrayList<>();
         if (fsyncDelayMicros > 0) {
-            // The filter keeps all other system calls at full speed, and the node stays this process's child.
-            command.addAll(List.of("strace", "--daemonize", "--follow-forks", "--seccomp-bpf", "--output=/dev/null"));
-            command.addAll(
-                    List.of("--trace=fsync,fdatasync", "--inject=fsync,fdatasync:delay_exit=" + fsyncDelayMicros));
+            command.addAll(List.of(directory.resolve(SLOW_FSYNC).toString(), String.valueOf(fsyncDelayMicros)));
         }
         if (Files.isExecutable(SETPRIV)) {
             command.addAll(List.of(SETPRIV.toString(), "--pdeathsig", "KILL"));

@@ -60,7 +60,8 @@ public final class JgroupsAdapter extends JvmAdapter {
                 .collect(Collectors.joining(","));
         return String.format(Locale.ROOT, """
                 <config xmlns="urn:org:jgroups">
-                  <TCP bind_addr="127.0.0.1" bind_port="%d" external_port="%d" port_range="0" diag.enabled="false"
+                  <TCP bind_addr="127.0.0.1" bind_port="%d" external_addr="127.0.0.1" external_port="%d"
+                       port_range="0" diag.enabled="false"
                        thread_pool.min_threads="0" thread_pool.max_threads="200" thread_pool.keep_alive_time="30000"/>
                   <TCPPING async_discovery="true" initial_hosts="%s" port_range="0"/>
                   <MERGE3 min_interval="10s" max_interval="30s"/>
