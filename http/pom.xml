@@ -61,6 +61,11 @@
       <artifactId>murmuration-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Checks requests and responses against the generated schemas. -->
     <dependency>
       <groupId>com.networknt</groupId>

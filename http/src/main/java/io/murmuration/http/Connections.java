@@ -1,6 +1,6 @@
 package io.murmuration.http;
 
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.Done;
@@ -28,16 +28,17 @@ final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> 
     private final Outlet<HttpRequest> out = Outlet.create("Connections.out");
     private final FlowShape<HttpRequest, HttpRequest> shape = FlowShape.of(in, out);
 
-    /** For each open connection, its end and a way to wake it. */
-    private final Map<CompletableFuture<Done>, AsyncCallback<Done>> open = new ConcurrentHashMap<>();
-
+    private final Set<Logic> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closing;
 
-    /** Closes each connection once its requests have their responses. */
+    /**
+     * Ends all waits, also those of other APIs on this port, and closes each connection once its requests have their
+     * responses.
+     */
     CompletableFuture<Void> close() {
         closing = true;
-        open.values().forEach(wake -> wake.invoke(Done.getInstance()));
-        return CompletableFuture.allOf(open.keySet().toArray(CompletableFuture<?>[]::new));
+        open.forEach(logic -> logic.wake.invoke(Done.getInstance()));
+        return CompletableFuture.allOf(open.stream().map(logic -> logic.ended).toArray(CompletableFuture<?>[]::new));
     }
 
     @Override
@@ -53,6 +54,7 @@ final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> 
     private final class Logic extends GraphStageLogic {
         private final Connection connection = new Connection();
         private final CompletableFuture<Done> ended = new CompletableFuture<>();
+        private final AsyncCallback<Done> wake = createAsyncCallback(woken -> advance());
         private @Nullable HttpRequest next;
 
         Logic() {
@@ -79,10 +81,13 @@ final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> 
 
         @Override
         public void preStart() {
-            open.put(ended, createAsyncCallback(woken -> advance()));
+            open.add(this);
         }
 
         private void advance() {
+            if (closing) {
+                connection.close();
+            }
             if (next != null && isAvailable(out)) {
                 push(out, next);
                 next = null;
@@ -98,7 +103,7 @@ final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> 
         @Override
         public void postStop() {
             connection.close();
-            open.remove(ended);
+            open.remove(this);
             ended.complete(Done.getInstance());
         }
     }

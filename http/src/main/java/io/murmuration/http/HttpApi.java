@@ -174,8 +174,8 @@ public final class HttpApi {
     /**
      * Requires {@code Authorization: Bearer TOKEN}, as an alternative to {@code murmuration.http.tokens-file}.
      *
-     * @param callerOf returns the name of a token's holder, or nothing to refuse it. Idempotency keys are scoped by
-     *     this name, so it must be the same on every node and for every token of one caller
+     * @param callerOf returns the name of a token's holder, or nothing to refuse it, as an exception does. Idempotency
+     *     keys are scoped by this name, so it must be the same on every node and for every token of one caller
      * @return this builder
      */
     public HttpApi bearerTokens(Function<String, Optional<String>> callerOf) {

@@ -70,6 +70,7 @@ final class MalformedRequestsTest {
             "%00",
             "\"");
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Request(String method, String path, byte[] body, List<String> headers, boolean mayBeValid) {}
 
     @Test

@@ -229,6 +229,21 @@ final class WaitingTest {
     }
 
     @Test
+    void stoppingAlsoEndsTheWaitsOfAnotherApiOnThePort() throws IOException {
+        HttpServer server = TestNode.empty(TestNode.COUNTERS, "")
+                .query(ValueOf.class)
+                .bind(TestNode.api(spy.client(), "").route());
+        try (Wire waiter = new Wire(server.port())) {
+            waiter.send("GET", "/reached?name=never&goal=1", "");
+            spy.awaitWaiters(1);
+
+            server.close();
+
+            assertThat(waiter.receive().summary()).isEqualTo("503 unavailable not-applied");
+        }
+    }
+
+    @Test
     @Tag("slow")
     void aCommandThatOutlastsTheShutdownHasAnUnknownOutcome() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);

@@ -17,6 +17,7 @@ import com.github.victools.jsonschema.generator.SchemaGenerationContext;
 import com.github.victools.jsonschema.generator.SchemaGenerator;
 import com.github.victools.jsonschema.generator.SchemaGeneratorConfigBuilder;
 import com.github.victools.jsonschema.generator.SchemaVersion;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -56,7 +57,7 @@ public final class Schemas {
                 .withCustomDefinitionProvider(this::define)
                 .withDefinitionNamingStrategy((key, context) -> nameOf(Types.normal(key.getType())))
                 .withDescriptionResolver(scope -> descriptionOf(scope.getType().getErasedType()))
-                .withPropertySorter((first, second) -> 0);
+                .withPropertySorter(Comparator.comparing(member -> 0)); // keeps the declared order
         config.forFields()
                 .withRequiredCheck(field -> componentOf(field).isRequired())
                 .withNullableCheck(field -> componentOf(field).nullable())

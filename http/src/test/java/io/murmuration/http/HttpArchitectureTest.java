@@ -1,0 +1,53 @@
+package io.murmuration.http;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.murmuration.codec.cbor.SealedTypes;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The module stays on the public APIs of the framework and of Pekko, and its JSON layer knows nothing of HTTP. */
+@Tag("extended")
+final class HttpArchitectureTest {
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .importUrl(HttpApi.class.getProtectionDomain().getCodeSource().getLocation());
+
+    @Test
+    void sharesOnlyTheRuleForSealedTypesWithTheFrameworksInternals() {
+        classes()
+                .should()
+                .onlyDependOnClassesThat(resideOutsideOfPackage("io.murmuration..")
+                        .or(resideInAnyPackage("io.murmuration", "io.murmuration.machine", "io.murmuration.http.."))
+                        .or(belongToAnyOf(SealedTypes.class)))
+                .check(CLASSES);
+    }
+
+    @Test
+    void usesNoneOfPekkosInternals() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.apache.pekko..impl..", "org.apache.pekko..internal..")
+                .orShould()
+                .dependOnClassesThat()
+                .areAnnotatedWith("org.apache.pekko.annotation.InternalApi")
+                .check(CLASSES);
+    }
+
+    @Test
+    void theJsonLayerStandsAlone() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.murmuration.http.json")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.murmuration.http", "org.apache.pekko..")
+                .check(CLASSES);
+    }
+}
