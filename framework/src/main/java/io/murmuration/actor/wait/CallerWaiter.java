@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * callers' threads, for one answer at a time. A condition that is slow skips to the latest answer.
  */
 final class CallerWaiter extends Waiter {
+    /** The estimated cost of passing an answer to the callers' threads. */
+    private static final long OFFER_COST_NANOS = 1_500;
+
     private final WaitDriver driver;
     private final GatewayMessage.Await call;
     private final CompletableFuture<Object> result;
@@ -78,7 +81,7 @@ final class CallerWaiter extends Waiter {
         Object value = driver.answers().owned((Answer.Value) answer);
         Predicate<Object> condition = call.condition();
         if (condition != null && !condition.test(value)) {
-            driver.spent(driver.nanos() - began);
+            driver.spent(driver.nanos() - began + OFFER_COST_NANOS);
             return false;
         }
         // First, so that a continuation that waits again finds the place free.

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a group's waiters by query and by deadline, and decides which answers they see. Answers come from this node and
@@ -118,6 +119,7 @@ final class WaiterTable {
      *
      * @param readAt the logical time at which a linearizable read began that the answer reflects
      */
+    @SuppressWarnings("ReferenceEquality") // most sweeps return the same object, whose parts need not be loaded
     void accept(WatchedQuery watched, Answer answer, long index, long readAt) {
         if (watched.isDropped()) {
             return;
@@ -125,8 +127,7 @@ final class WaiterTable {
         Answer latest = watched.latest;
         // A later read has a lower index only if another group has taken the name.
         if (latest == null || index >= watched.index || readAt > watched.acceptedAt) {
-            boolean changed = latest == null || !latest.version().equals(answer.version());
-            bytes += answer.size() - (latest == null ? 0 : latest.size());
+            boolean changed = answer != latest && replace(latest, answer);
             latest = answer;
             watched.latest = answer;
             watched.index = index;
@@ -138,6 +139,12 @@ final class WaiterTable {
         if (!watched.starting.isEmpty()) {
             park(watched, latest, readAt);
         }
+    }
+
+    /** Counts an answer in place of the previous one, and returns whether they differ. */
+    private boolean replace(@Nullable Answer previous, Answer answer) {
+        bytes += answer.size() - (previous == null ? 0 : previous.size());
+        return previous == null || !previous.version().equals(answer.version());
     }
 
     private static void park(WatchedQuery watched, Answer latest, long readAt) {

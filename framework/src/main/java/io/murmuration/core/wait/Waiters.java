@@ -18,7 +18,7 @@ public final class Waiters {
     private static final long SWEEP_COST_NANOS = 50_000;
 
     /** The estimated cost of handling one answer of a sweep on the Gateway's thread. */
-    private static final long ANSWER_COST_NANOS = 100;
+    private static final long ANSWER_COST_NANOS = 300;
 
     /** The estimated cost, on all nodes, of the linearizable read that the waiters of one batch share. */
     private static final long READ_COST_NANOS = 400_000;

@@ -57,7 +57,7 @@ final class RoutedWait<R> {
             if (failure == null) {
                 result.complete(value);
             } else if (isTemporary(failure) && next <= ATTEMPTS_MAX && left.compareTo(Duration.ZERO) > 0) {
-                var uncancelled = scheduler.schedule(PAUSE_NANOS, () -> attempt(left, next));
+                var unusedCancel = scheduler.schedule(PAUSE_NANOS, () -> attempt(left, next));
             } else {
                 result.completeExceptionally(failure);
             }
