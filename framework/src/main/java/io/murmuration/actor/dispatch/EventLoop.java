@@ -87,7 +87,7 @@ public final class EventLoop implements Executor {
     private final Queue<Runnable> remoting = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> ends = new ConcurrentLinkedQueue<>();
     private final List<Runnable> eachSecond = new CopyOnWriteArrayList<>();
-    private final ShortTimers timers = new ShortTimers();
+    private final ShortTimers timers = new ShortTimers(this::wake);
     private final AtomicBoolean asleep = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean ended;

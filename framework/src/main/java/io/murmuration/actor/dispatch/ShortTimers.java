@@ -14,13 +14,17 @@ public final class ShortTimers {
     public static final long DELAY_NANOS = 500_000;
 
     private final Map<Runnable, Long> deadlines = new LinkedHashMap<>();
+    private final Runnable wakeLoop;
 
-    ShortTimers() {}
+    ShortTimers(Runnable wakeLoop) {
+        this.wakeLoop = wakeLoop;
+    }
 
-    /** Starts or restarts a task's timer. Call it on the loop's thread, because it does not wake the loop. */
+    /** Starts or restarts a task's timer. */
     public synchronized void start(Runnable task) {
         deadlines.remove(task);
         deadlines.put(task, System.nanoTime() + DELAY_NANOS);
+        wakeLoop.run();
     }
 
     /** Cancels a task's timer, unless it has fired. */

@@ -46,6 +46,7 @@ final class PatchedCode {
     static final Path MODULES = modules();
     private static final String MAIN = "src/main/java/io/murmuration";
     private static final Path TESTS = MODULES.resolve("framework").resolve("src/test/java");
+    private static final Path SIMULATOR_TESTS = MODULES.resolve("testkit").resolve("src/test/java");
     private static final String SHARED = PatchedCode.class.getPackageName();
     private static final List<String> TRIALS = List.of(SimulatorTrial.class.getName(), Chain.class.getName());
 
@@ -124,7 +125,9 @@ final class PatchedCode {
     /** The source file of a test class. The compiler finds its helpers on the source path. */
     static Path test(String unitTest) {
         int hash = unitTest.indexOf('#');
-        Path root = unitTest.startsWith("io.murmuration.sharding.") ? MODULES.resolve("sharding/src/test/java") : TESTS;
+        Path root = unitTest.startsWith("io.murmuration.sharding.")
+                ? MODULES.resolve("sharding/src/test/java")
+                : unitTest.startsWith("io.murmuration.testkit.") ? SIMULATOR_TESTS : TESTS;
         return root.resolve(unitTest.substring(0, hash).replace('.', '/') + ".java");
     }
 
@@ -151,7 +154,13 @@ final class PatchedCode {
         }
         StringWriter diagnostics = new StringWriter();
         List<String> options = List.of(
-                "-classpath", classPath(), "-sourcepath", TESTS.toString(), "-proc:none", "-nowarn", "-Xlint:none");
+                "-classpath",
+                classPath(),
+                "-sourcepath",
+                TESTS + File.pathSeparator + SIMULATOR_TESTS,
+                "-proc:none",
+                "-nowarn",
+                "-Xlint:none");
         try (Output output = new Output(compiler.getStandardFileManager(null, null, null))) {
             if (!compiler.getTask(diagnostics, output, null, options, null, sources)
                     .call()) {
