@@ -78,13 +78,21 @@ final class Answers {
         /** The value of {@link #last}, which no fold can modify. */
         private @Nullable Object lastReply;
 
+        private volatile boolean running;
+
         Reader(Encoded encodedQuery, WaitDriver.Evaluator evaluator) {
             this.encodedQuery = encodedQuery;
             this.evaluator = evaluator;
         }
 
         @Override
+        public boolean isRunning() {
+            return running;
+        }
+
+        @Override
         public Answer read(Object state, long index) {
+            running = true;
             try {
                 if (query == null) {
                     query = (Query<?>) codec.decode(encodedQuery);
@@ -102,6 +110,8 @@ final class Answers {
             } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError thrown) {
                 return new Answer.Failed("A waiting query of group " + group + " cannot be decoded by a member, or its"
                         + " reply cannot be encoded. Fix its types, or deploy members first: " + describe(thrown));
+            } finally {
+                running = false;
             }
         }
     }

@@ -92,6 +92,9 @@ final class CallerWaiter extends Waiter {
 
     @Override
     protected void expire() {
+        if (call.condition() == null && untested.get() != null) {
+            return; // That answer has come in time, and is about to end the wait.
+        }
         left.set(true);
         boolean seen = answered;
         driver.runUserCode(() -> result.completeExceptionally(seen ? timedOut() : unread()));

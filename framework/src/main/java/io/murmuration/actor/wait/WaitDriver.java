@@ -232,19 +232,16 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
         }
     }
 
+    /** A read that has its index is not repeated, so a replica that never applies that collects no further ones. */
     private void failed(long number, Effect.Fail fail) {
-        boolean confirmation = number == confirming;
-        confirming = confirmation ? 0 : confirming;
-        if (fail.failure() == Failure.OVERLOADED && !confirmation && !expectsOwnAnswers()) {
-            post("overloaded", now -> core.overloaded(number, fail.sentence()));
+        if (number == confirming) {
+            confirming = 0;
+            post("unconfirmed", now -> core.unconfirmed(number, now));
+        } else if (fail.failure() == Failure.OVERLOADED) {
+            post("overloaded", now -> core.overloaded(number, fail.sentence(), now));
         } else {
             post("retry", now -> core.retry(number, now));
         }
-    }
-
-    /** The limits of other nodes do not end the waits on a voter, which asks them only until it has recovered. */
-    private boolean expectsOwnAnswers() {
-        return context.evaluator() != null && !client.forwardsQueries();
     }
 
     private void polled(long number, long index, Reply reply) {
@@ -259,7 +256,7 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
             runUserCode(() -> answered(number, answers.received(replied.value(), null), index));
         } else if (reply instanceof Reply.Declined declined) {
             post("declined", now -> core.declined(number, declined.reason(), now));
-        } else if (reply instanceof Reply.Unencodable lost && !expectsOwnAnswers()) {
+        } else if (reply instanceof Reply.Unencodable lost) {
             answered(number, new Answer.Failed(lost.why()), index);
         } else {
             post("retry", now -> core.retry(number, now));
@@ -351,6 +348,11 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
         host.requesting(deadline);
         requests.perform(client.query(new Request(FIRST_NUMBER + number, now, deadline), query, now));
         requests.updateTimer();
+    }
+
+    @Override
+    public boolean expectsOwnAnswers() {
+        return context.evaluator() != null && !client.forwardsQueries();
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -58,6 +59,9 @@ final class QueryTracker {
 
     /** The pending long polls. Their sender bounds them, so they do not count toward the limits here. */
     private int polls;
+
+    private final Set<Asked> unsentPolls = new LinkedHashSet<>();
+    private final PollRate pollRate = new PollRate();
 
     QueryTracker(ClientSettings settings, UUID gatewayId) {
         this.settings = settings;
@@ -112,7 +116,7 @@ final class QueryTracker {
             return;
         }
         open.put(request.number(), asked);
-        unsent.put(request.number(), asked);
+        enqueue(asked);
         deadlines.add(asked);
         count(asked, 1);
     }
@@ -155,7 +159,11 @@ final class QueryTracker {
         if (nodes.isEmpty()) {
             return;
         }
-        for (Asked asked : List.copyOf(unsent.values())) {
+        List<Asked> due = new ArrayList<>(unsent.values());
+        for (Iterator<Asked> each = unsentPolls.iterator(); each.hasNext() && pollRate.take(now); each.remove()) {
+            due.add(each.next());
+        }
+        for (Asked asked : due) {
             String node = next(asked, now);
             asked.node = node;
             asked.asked.add(node);
@@ -246,13 +254,16 @@ final class QueryTracker {
         if (asked == null || !asked.waiting || !from.equals(asked.node)) {
             return;
         }
+        if (asked.hold != null) {
+            pollRate.refused(now);
+        }
         avoid(from, now);
         asked.refused = refused;
         asked.refusals++;
         asked.waiting = false;
         timers.remove(asked);
         if (asked.refusals < nodes.size()) {
-            unsent.put(asked.request.number(), asked);
+            enqueue(asked);
         } else {
             asked.refusals = 0;
             schedule(asked, now + settings.tNanos() / 5);
@@ -264,6 +275,7 @@ final class QueryTracker {
     long wakeAt() {
         long at =
                 deadlines.isEmpty() ? Deadline.NEVER : deadlines.first().request.deadline();
+        at = unsentPolls.isEmpty() ? at : Deadline.earlier(at, pollRate.resumeAt());
         return timers.isEmpty() ? at : Deadline.earlier(at, timers.first().timer);
     }
 
@@ -309,7 +321,7 @@ final class QueryTracker {
                 avoid(asked.node, now);
             }
             asked.waiting = false;
-            unsent.put(asked.request.number(), asked);
+            enqueue(asked);
         }
     }
 
@@ -324,7 +336,7 @@ final class QueryTracker {
             if (asked.waiting && which.test(asked)) {
                 timers.remove(asked);
                 asked.waiting = false;
-                unsent.put(asked.request.number(), asked);
+                enqueue(asked);
             }
         }
     }
@@ -339,6 +351,14 @@ final class QueryTracker {
 
     // ---- bookkeeping
 
+    private void enqueue(Asked asked) {
+        if (asked.hold == null) {
+            unsent.put(asked.request.number(), asked);
+        } else {
+            unsentPolls.add(asked);
+        }
+    }
+
     private void schedule(Asked asked, long at) {
         asked.timer = at;
         timers.add(asked);
@@ -347,6 +367,7 @@ final class QueryTracker {
     private void remove(Asked asked) {
         open.remove(asked.request.number());
         unsent.remove(asked.request.number());
+        unsentPolls.remove(asked);
         deadlines.remove(asked);
         timers.remove(asked);
         count(asked, -1);

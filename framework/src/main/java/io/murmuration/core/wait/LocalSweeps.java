@@ -1,7 +1,6 @@
 package io.murmuration.core.wait;
 
 import io.murmuration.core.model.time.Deadline;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +40,7 @@ final class LocalSweeps {
     private long overdueAt = Deadline.NEVER;
 
     /** The queries whose read is confirmed, and which the Machine has yet to evaluate. */
-    private List<WatchedQuery> firsts = List.of();
+    private final Set<WatchedQuery> firsts = new LinkedHashSet<>();
 
     private @Nullable Sweep firstSweep;
 
@@ -72,7 +71,7 @@ final class LocalSweeps {
         retryAt = Deadline.NEVER;
         overdueAt = Deadline.NEVER;
         beingConfirmed = List.of();
-        firsts = List.of();
+        firsts.clear();
         round = List.of();
         firstSweep = null;
         roundSweep = null;
@@ -89,6 +88,7 @@ final class LocalSweeps {
 
     void drop(WatchedQuery watched) {
         unconfirmed.remove(watched);
+        firsts.remove(watched);
     }
 
     /** Repeats the linearizable read now. */
@@ -115,7 +115,6 @@ final class LocalSweeps {
         }
         if (table.isEmpty()) {
             round = List.of();
-            firsts = firstSweep == null ? List.of() : firsts;
             overdueAt = reading == NONE ? Deadline.NEVER : overdueAt;
             return;
         }
@@ -124,7 +123,9 @@ final class LocalSweeps {
             confirm(now);
         }
         if (firstSweep == null && !firsts.isEmpty()) {
-            firstSweep = sweep(firsts);
+            List<WatchedQuery> next = firsts.stream().limit(SWEEP_QUERIES_MAX).toList();
+            next.forEach(firsts::remove);
+            firstSweep = sweep(next);
         }
         if (hasRoundDue()) {
             if (mayWork) {
@@ -166,9 +167,7 @@ final class LocalSweeps {
             reading = NONE;
             overdueAt = Deadline.NEVER;
             checkAt = Deadline.after(now, settings.checkNanos());
-            List<WatchedQuery> all = new ArrayList<>(firsts);
-            all.addAll(beingConfirmed);
-            firsts = all;
+            addWatched(beingConfirmed, firsts);
             beingConfirmed = List.of();
         } else {
             return;
@@ -179,7 +178,7 @@ final class LocalSweeps {
     void retry(long number, long now) {
         if (number == reading) {
             reading = NONE;
-            beingConfirmed.stream().filter(watched -> !watched.isDropped()).forEach(unconfirmed::add);
+            addWatched(beingConfirmed, unconfirmed);
             beingConfirmed = List.of();
             retryAt = Deadline.after(now, settings.retryNanos());
             check(now);
@@ -194,7 +193,7 @@ final class LocalSweeps {
             round = round.subList(Math.min(answers.size(), round.size()), round.size());
         } else if (sweep.equals(firstSweep)) {
             firstSweep = null;
-            firsts = firsts.subList(answers.size(), firsts.size());
+            addWatched(sweep.queries.subList(answers.size(), sweep.size()), firsts);
         } else {
             return false;
         }
@@ -203,6 +202,10 @@ final class LocalSweeps {
             table.accept(sweep.queries.get(position), answers.get(position), index, sweep.readAt);
         }
         return ofRound;
+    }
+
+    private static void addWatched(List<WatchedQuery> queries, Set<WatchedQuery> to) {
+        queries.stream().filter(watched -> !watched.isDropped()).forEach(to::add);
     }
 
     long wakeAt(long now) {

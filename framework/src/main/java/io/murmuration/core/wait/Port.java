@@ -15,7 +15,7 @@ public interface Port {
 
     /**
      * Starts a linearizable read without a function. Ends in {@link Waiters#reached} once this node has applied its
-     * index, or in {@link Waiters#retry}.
+     * index, or in {@link Waiters#unconfirmed} if it gets none.
      */
     void confirm(long number, long deadline);
 
@@ -27,6 +27,12 @@ public interface Port {
 
     /** Sends a query to another node, and retries it until the deadline. */
     void send(long number, Encoded query, long deadline);
+
+    /**
+     * Whether this node has a replica that votes, and so asks other members only until that has recovered. Their limits
+     * and their release of the application then end no wait.
+     */
+    boolean expectsOwnAnswers();
 
     /** Returns the time that waiters have used outside sweeps since the last call. */
     long takeCostNanos();

@@ -5,4 +5,9 @@ package io.murmuration.core.wait;
 public interface QueryReader {
     /** Returns the answer in the state at this index. A failure of the application's code is an answer too. */
     Answer read(Object state, long index);
+
+    /** Whether a call of {@link #read} has yet to return. Called on any thread. */
+    default boolean isRunning() {
+        return false;
+    }
 }

@@ -5,6 +5,7 @@ import io.murmuration.core.model.time.Deadline;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -92,12 +93,25 @@ final class RemotePolls {
 
     private void pollIfDue(Batch batch, long now) {
         if (Deadline.due(batch.dueAt(), now)) {
-            batch.queries.forEach(watched -> poll(watched, now));
+            List<WatchedQuery> due = List.copyOf(batch.queries);
             batch.queries.clear();
+            due.forEach(watched -> poll(watched, now));
         }
     }
 
+    /** A query that hangs this node's Machine would hang every member that it is sent to. */
+    private boolean mayHang(WatchedQuery watched, long now) {
+        boolean running = watched.reader.isRunning();
+        if (running) {
+            retries.add(watched, now + settings.retryNanos());
+        }
+        return running;
+    }
+
     private void poll(WatchedQuery watched, long now) {
+        if (mayHang(watched, now)) {
+            return;
+        }
         read(watched, now);
         Poll held = watched.held;
         if (!watched.parked.isEmpty() && (held == null || !isSame(held.known(), watched.latest))) {
@@ -110,7 +124,7 @@ final class RemotePolls {
     }
 
     private void read(WatchedQuery watched, long now) {
-        if (!watched.starting.isEmpty() && watched.first == null) {
+        if (!watched.starting.isEmpty() && watched.first == null && !mayHang(watched, now)) {
             watched.first = send(watched, 0, now);
         }
     }
@@ -146,6 +160,10 @@ final class RemotePolls {
 
     /** Takes a member's answer, which is null if it is the known one. */
     void answered(long number, @Nullable Answer changed, long index, long now) {
+        if (changed instanceof Answer.Failed && port.expectsOwnAnswers()) {
+            retry(number, now);
+            return;
+        }
         Poll poll = end(number);
         if (poll == null) {
             return;
@@ -178,7 +196,11 @@ final class RemotePolls {
         }
     }
 
-    void overloaded(long number, String why) {
+    void overloaded(long number, String why, long now) {
+        if (port.expectsOwnAnswers()) {
+            retry(number, now);
+            return;
+        }
         Poll poll = end(number);
         if (poll != null) {
             table.overloaded(poll.watched(), why);

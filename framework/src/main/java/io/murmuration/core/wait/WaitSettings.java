@@ -5,7 +5,7 @@ package io.murmuration.core.wait;
  *
  * @param tNanos the election timeout
  * @param waitersMax the node's limit, which {@link Port#admit} enforces
- * @param bytesMax the size of the distinct queries and their answers above which no further one is admitted
+ * @param bytesMax the size of the distinct queries and their answers above which one that is new or grows is refused
  */
 public record WaitSettings(String group, long tNanos, int waitersMax, long bytesMax) {
     /** How long a source of answers is trusted without a linearizable read. */

@@ -61,16 +61,7 @@ final class WaiterTable {
     void add(Waiter waiter) {
         WatchedQuery watched = queries.get(waiter.query);
         if (watched == null && bytes >= settings.bytesMax()) {
-            waiter.refuse(
-                    true,
-                    String.format(
-                            Locale.ROOT,
-                            "The queries and answers of the waiters of group %s take %,d bytes on this node, which"
-                                    + " reaches murmuration.waiters.bytes-max (%,d). Retry later, wait for smaller"
-                                    + " answers, or raise the limit.",
-                            settings.group(),
-                            bytes,
-                            settings.bytesMax()));
+            waiter.refuse(true, tooLarge());
             return;
         }
         if (!port.admit()) {
@@ -93,6 +84,17 @@ final class WaiterTable {
         waiter.watched = watched;
         watched.starting.add(waiter);
         deadlines.add(waiter);
+    }
+
+    private String tooLarge() {
+        return String.format(
+                Locale.ROOT,
+                "The queries and answers of the waiters of group %s take %,d bytes on this node, which"
+                        + " reaches murmuration.waiters.bytes-max (%,d). Retry later, wait for smaller"
+                        + " answers, or raise the limit.",
+                settings.group(),
+                bytes,
+                settings.bytesMax());
     }
 
     /** Removes a waiter, unless it has ended already. */
@@ -127,12 +129,15 @@ final class WaiterTable {
         Answer latest = watched.latest;
         // A later read has a lower index only if another group has taken the name.
         if (latest == null || index >= watched.index || readAt > watched.acceptedAt) {
+            long before = bytes;
             boolean changed = answer != latest && replace(latest, answer);
             latest = answer;
             watched.latest = answer;
             watched.index = index;
             watched.acceptedAt = tick();
-            if (changed) {
+            if (bytes > before && bytes > settings.bytesMax()) {
+                overloaded(watched, tooLarge());
+            } else if (changed) {
                 watched.parked.forEach(waiter -> waiter.offer(answer, index));
             }
         }
@@ -164,7 +169,7 @@ final class WaiterTable {
         refuse(deadlines.stream().filter(which).toList(), false, why);
     }
 
-    /** Removes and refuses the waiters of one query, because the members have no room for it. */
+    /** Removes and refuses the waiters of one query, because there is no room for it. */
     void overloaded(WatchedQuery watched, String why) {
         List<Waiter> waiters = new ArrayList<>(watched.parked);
         waiters.addAll(watched.starting);

@@ -109,6 +109,11 @@ public final class Waiters {
         local.reached(number, index, now);
     }
 
+    /** Ends a {@link Port#confirm} that has got no index from a leader. */
+    public void unconfirmed(long number, long now) {
+        local.retry(number, now);
+    }
+
     /** Ends a {@link Port#sweep}, with the answers to its first queries and the time that they took. */
     public void swept(Sweep sweep, List<Answer> answers, long index, long costNanos, long now) {
         unchargedNanos += costNanos + answers.size() * ANSWER_COST_NANOS;
@@ -131,13 +136,12 @@ public final class Waiters {
     }
 
     /** Ends a {@link Port#send} for which no member had room. */
-    public void overloaded(long number, String why) {
-        remote.overloaded(number, why);
+    public void overloaded(long number, String why, long now) {
+        remote.overloaded(number, why, now);
     }
 
-    /** Ends a {@link Port#send} or a {@link Port#confirm} that may succeed later. */
+    /** Ends a {@link Port#send} that may succeed later. */
     public void retry(long number, long now) {
-        local.retry(number, now);
         remote.retry(number, now);
     }
 

@@ -56,10 +56,41 @@ final class LongPollTest {
         assertThat(target(out)).isNotEqualTo(member);
     }
 
+    /** Sends what is due in a period, and returns how many messages that took. */
+    private int sentBetween(long from, long to, boolean refusing) {
+        int count = 0;
+        for (long now = from; now < to; now += 1_000_000) {
+            List<Effect> out = new ArrayList<>();
+            tracker.retry(now);
+            tracker.send(now, out);
+            count += out.size();
+            for (Effect effect : refusing ? out : List.<Effect>of()) {
+                Effect.SendQuery send = (Effect.SendQuery) effect;
+                tracker.refused(
+                        send.node(),
+                        new ClientRpc.QueryRefused(ID, send.rpc().id(), ClientRpc.Refusal.CLOSED, "no leader"),
+                        now);
+            }
+        }
+        return count;
+    }
+
+    @Test
+    void sendsFewPollsWhileEveryMemberRefusesAndAllSoonAfter() {
+        for (int poll = 0; poll < 2_000; poll++) {
+            tracker.ask(new Request(++number, 0, 100 * T), HELD, new ArrayList<>());
+        }
+
+        assertThat(sentBetween(0, 1, true)).isEqualTo(256);
+        assertThat(tracker.wakeAt()).isEqualTo(10_000_000);
+        assertThat(sentBetween(1, 2 * T, true)).isBetween(100, 200);
+        assertThat(sentBetween(2 * T, 3 * T, false)).isEqualTo(2_000);
+    }
+
     @Test
     void takesNoRoomFromOrdinaryQueries() {
         for (int poll = 0; poll <= QueryTracker.QUERIES_MAX; poll++) {
-            target(ask(HELD));
+            assertThat(ask(HELD)).noneMatch(Effect.Fail.class::isInstance);
         }
 
         assertThat(ask(QUERY)).singleElement().isInstanceOf(Effect.SendQuery.class);

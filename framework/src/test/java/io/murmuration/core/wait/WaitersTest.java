@@ -31,6 +31,8 @@ final class WaitersTest {
     private int evaluations;
     private int admitted;
     private long pauseNanos;
+    private boolean voter;
+    private String hanging = "";
 
     private record Sent(long number, Encoded query) {
         WaitQuery poll() {
@@ -41,10 +43,23 @@ final class WaitersTest {
     private final class Recording implements Port {
         @Override
         public QueryReader reader(Encoded query) {
-            return (any, index) -> {
-                evaluations++;
-                return answer(state.getOrDefault(query.manifest(), "none"));
+            return new QueryReader() {
+                @Override
+                public Answer read(Object any, long index) {
+                    evaluations++;
+                    return answer(state.getOrDefault(query.manifest(), "none"));
+                }
+
+                @Override
+                public boolean isRunning() {
+                    return query.manifest().equals(hanging);
+                }
             };
+        }
+
+        @Override
+        public boolean expectsOwnAnswers() {
+            return voter;
         }
 
         @Override
@@ -300,7 +315,7 @@ final class WaitersTest {
         assertThat(held.seen).containsExactly("none", "refused");
 
         apply("a", "older");
-        core.retry(confirms.remove(), now);
+        core.unconfirmed(confirms.remove(), now);
         step();
         applied += 4;
         state.put("a", "elsewhere");
@@ -392,10 +407,75 @@ final class WaitersTest {
     }
 
     @Test
+    void refusesAnAnswerThatGrowsBeyondTheSizeLimit() {
+        replicaIs(true);
+        Probe growing = start("a");
+        Probe other = start("b");
+        runReplica();
+
+        apply("a", "x".repeat(10_000));
+        apply("b", "longer");
+        runReplica();
+
+        assertThat(growing.seen).containsExactly("none", "overloaded");
+        assertThat(other.seen).containsExactly("none", "longer");
+    }
+
+    @Test
+    void doesNotEvaluateQueriesWhoseWaitersHaveLeftTheBacklog() {
+        replicaIs(true);
+        start("stays");
+        runReplica();
+        List<Probe> leaving =
+                IntStream.range(0, 10).mapToObj(each -> start("q" + each)).toList();
+        core.reached(confirms.remove(), applied, now);
+        step();
+        core.reached(confirms.remove(), applied, now);
+        leaving.forEach(core::leave);
+        evaluations = 0;
+
+        runReplica();
+
+        assertThat(evaluations).as("the sweep that was in flight").isOne();
+    }
+
+    @Test
+    void keepsAQueryThatHangsItsOwnMachineFromOtherMembers() {
+        replicaIs(true);
+        start("hangs");
+        start("healthy");
+        runReplica();
+        hanging = "hangs";
+
+        pass(20 * T);
+        assertThat(sent.remove().poll().query()).isEqualTo(query("healthy"));
+        assertThat(sent).isEmpty();
+        hanging = "";
+        pass(T);
+
+        assertThat(sent.remove().poll().query()).isEqualTo(query("hangs"));
+    }
+
+    @Test
+    void aRecoveringVoterOutlastsTheFailuresAndLimitsOfOtherMembers() {
+        voter = true;
+        Probe probe = start("a");
+
+        core.answered(sent.remove().number(), new Answer.Failed("no handler in this release"), 1, now);
+        step();
+        pass(T);
+        core.overloaded(sent.remove().number(), "full", now);
+        replicaIs(true);
+        runReplica();
+
+        assertThat(probe.seen).containsExactly("none");
+    }
+
+    @Test
     void passesOnThatTheMembersHaveNoRoom() {
         Probe probe = start("a");
 
-        core.overloaded(sent.remove().number(), "full");
+        core.overloaded(sent.remove().number(), "full", now);
 
         assertThat(probe.seen).containsExactly("overloaded");
         assertThat(admitted).isZero();
