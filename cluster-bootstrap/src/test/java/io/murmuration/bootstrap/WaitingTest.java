@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.observation.ObservationRegistry;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.Murmuration;
@@ -301,6 +302,22 @@ final class WaitingTest {
         failure(group.awaitChange(new Unregistered(), null, LONG)).isInstanceOf(NotAppliedException.Unsupported.class);
         failure(group.awaitChange(new Count("x".repeat(200_000)), null, LONG))
                 .isInstanceOf(NotAppliedException.TooLarge.class);
+    }
+
+    @Test
+    void freesAnObservedWaiterWhoseFutureTheCallerCompletes() {
+        ObservationRegistry registry = ObservationRegistry.create();
+        registry.observationConfig().observationHandler(context -> true);
+        Murmuration.get(other.system()).observeWith(registry);
+        try {
+            client.await(new Count("never"), count -> false, Duration.ofDays(1)).complete(0);
+            parked(client, "never", 1).complete(0);
+
+            await().atMost(Duration.ofSeconds(10))
+                    .until(() -> NodeMetrics.of(other.system()).waiters().get() == 0);
+        } finally {
+            Murmuration.get(other.system()).observeWith(ObservationRegistry.NOOP);
+        }
     }
 
     @Test

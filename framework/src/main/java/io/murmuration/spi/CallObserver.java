@@ -1,5 +1,6 @@
 package io.murmuration.spi;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,4 +24,27 @@ public interface CallObserver {
      */
     <R> CompletionStage<R> observe(
             String operation, String group, @Nullable Object request, Supplier<CompletionStage<R>> call);
+
+    /**
+     * Observes a wait like a call. The wait is cancelled when the result completes in any way, as by {@code orTimeout}.
+     *
+     * @param operation the name of the method that the application called
+     * @param group the name of the group or service
+     * @param query the query
+     * @param wait starts the wait, at once and on this thread
+     * @param <R> the type of the answer
+     * @return a future with the same result
+     */
+    default <R> CompletableFuture<R> observeWait(
+            String operation, String group, @Nullable Object query, Supplier<CompletableFuture<R>> wait) {
+        CompletableFuture<CompletableFuture<R>> started = new CompletableFuture<>();
+        CompletableFuture<R> result = observe(operation, group, query, () -> {
+                    CompletableFuture<R> inner = wait.get();
+                    started.complete(inner);
+                    return inner;
+                })
+                .toCompletableFuture();
+        var unused = result.whenComplete((answer, failure) -> started.join().cancel(false));
+        return result;
+    }
 }

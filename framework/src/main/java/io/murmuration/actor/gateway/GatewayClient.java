@@ -150,8 +150,7 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
         CallObserver observer = observer();
         return observer == null
                 ? submitWait(query, condition, version, timeout)
-                : observer.<T>observe(operation, group, query, () -> submitWait(query, condition, version, timeout))
-                        .toCompletableFuture();
+                : observer.observeWait(operation, group, query, () -> submitWait(query, condition, version, timeout));
     }
 
     <T> CompletableFuture<T> submitWait(

@@ -214,8 +214,7 @@ public final class RoutedService implements ShardedService {
         CallObserver observer = groupHost.observer();
         return observer == null
                 ? routeWait(query, timeout, wait)
-                : observer.observe(operation, group(), query, () -> routeWait(query, timeout, wait))
-                        .toCompletableFuture();
+                : observer.observeWait(operation, group(), query, () -> routeWait(query, timeout, wait));
     }
 
     private <T> CompletableFuture<T> routeWait(
