@@ -29,6 +29,18 @@ public interface GroupClient {
     String group();
 
     /**
+     * Tells, without a request, whether the state machine has a function for a command or query. A remote client does
+     * not know, and returns true.
+     *
+     * @param type the class of the command or query
+     * @return false if every request of this class would fail with {@link NotAppliedException.Unsupported}
+     * @since 0.3.0
+     */
+    default boolean supports(Class<?> type) {
+        return true;
+    }
+
+    /**
      * Waits, without a timeout, until requests can be served for the first time: a replica has caught up with a leader,
      * or a client has found the members. Requests need not wait for it.
      *

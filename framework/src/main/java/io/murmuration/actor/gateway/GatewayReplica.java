@@ -54,6 +54,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     private static final Logger LOG = LoggerFactory.getLogger(GatewayReplica.class);
 
     private final ActorRef<GatewayMessage> gateway;
+    private final StateMachine<S> machine;
     private final QueryEvaluator evaluator;
     private final GatewayHandle handle;
     private final WatchStreams<S> streams;
@@ -74,11 +75,17 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
                 settings);
         this.gateway = handle.gateway();
         this.handle = handle;
+        this.machine = machine;
         this.evaluator = new QueryEvaluator(group, machine);
         this.codec = codec;
         this.pages = new PendingPages(machine, codec);
         this.streams = new WatchStreams<>(group, gateway, settings.watchBytesMax());
         handle.stopped().thenAccept(streams::stop);
+    }
+
+    @Override
+    public boolean supports(Class<?> type) {
+        return machine.commands().contains(type) || machine.queries().contains(type);
     }
 
     @Override
