@@ -48,6 +48,11 @@ record Access(
         return new Access(authenticator, bearer, rule.and(allowed));
     }
 
+    /** Whether any request can be refused. */
+    boolean restricts() {
+        return !equals(OPEN);
+    }
+
     /** Returns the caller's name, which is empty only without an authenticator, or throws a {@link Refusal}. */
     String authenticate(HttpRequest request) {
         if (authenticator == null) {

@@ -1,5 +1,6 @@
 package io.murmuration.http;
 
+import io.murmuration.http.json.InvalidInput;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.util.Objects;
@@ -42,10 +43,15 @@ final class Calls {
         Objects.requireNonNull(condition, "condition");
         return (exchange, request) -> {
             C command = type.cast(request);
+            Query<A> awaited;
+            try {
+                awaited = query.apply(command);
+            } catch (IllegalArgumentException refused) {
+                throw InvalidInput.refusedBy(refused);
+            }
             CompletionStage<Answer> now = CompletableFuture.completedFuture(Answer.of(null));
             CompletionStage<Answer> waited = exchange.waits()
-                    ? orAtTimeout(
-                            exchange.await(query.apply(command), condition).thenApply(Answer::of), () -> now)
+                    ? orAtTimeout(exchange.await(awaited, condition).thenApply(Answer::of), () -> now)
                     : now;
             return waited.thenCompose(ready -> command().run(exchange, command));
         };

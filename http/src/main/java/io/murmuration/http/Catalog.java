@@ -1,6 +1,7 @@
 package io.murmuration.http;
 
 import com.fasterxml.classmate.ResolvedType;
+import io.murmuration.GroupClient;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.http.json.InvalidInput;
 import io.murmuration.http.json.RecordShape;
@@ -115,6 +116,19 @@ final class Catalog {
                 throw new IllegalArgumentException(
                         "The check of " + check.type().getSimpleName()
                                 + " would never run. Check a command or query that the HTTP API exposes.");
+            }
+        }
+    }
+
+    /** Refuses an operation that would fail for every caller. */
+    void verifySupported(GroupClient client) {
+        for (Operation operation : operations.values()) {
+            if (!client.supports(operation.type())) {
+                String name = operation.type().getSimpleName();
+                throw new IllegalArgumentException("The HTTP API exposes " + name + ", but the state machine of "
+                        + client.group() + " has no function for it. Add "
+                        + (operation.kind().isCommand() ? ".on(" : ".answering(") + name
+                        + ".class, ...), or do not expose it.");
             }
         }
     }

@@ -50,6 +50,7 @@ final class Endpoint {
     private final Definition api;
     private final Map<String, Target> targets = new HashMap<>();
     private final OriginGuard guard;
+    private final Cors cors;
     private final Admission admission;
     private final Bodies bodies;
     private final Failures failures;
@@ -59,6 +60,7 @@ final class Endpoint {
 
     Endpoint(Definition api) {
         this.api = api;
+        api.catalog().verifySupported(api.client());
         for (Operation operation : api.catalog().operations()) {
             targets.put("/" + operation.name(), new Target(operation, false));
             if (!operation.kind().isCommand()) {
@@ -66,6 +68,7 @@ final class Endpoint {
             }
         }
         guard = new OriginGuard(api.settings());
+        cors = new Cors(api.settings());
         admission = new Admission(api.settings());
         bodies = new Bodies(api.system(), api.settings().bodyBytesMax());
         failures = new Failures(api.client().group());
@@ -108,8 +111,12 @@ final class Endpoint {
 
     /** Answers a request for any path. The stage does not fail. */
     CompletionStage<HttpResponse> handle(HttpRequest request, String path) {
+        return cors.share(request, respond(request, path));
+    }
+
+    private CompletionStage<HttpResponse> respond(HttpRequest request, String path) {
         Target target = targets.get(path);
-        if (target == null) {
+        if (target == null || cors.isPreflight(request)) {
             return bodies.skip(request).thenCompose(skipped -> serveOther(request, path));
         }
         Observation observation = observations.start(request, path);
@@ -120,6 +127,9 @@ final class Endpoint {
     private CompletionStage<HttpResponse> serveOther(HttpRequest request, String path) {
         try {
             guard.checkHost(request);
+            if (serves(path) && cors.isPreflight(request)) {
+                return CompletableFuture.completedFuture(Cors.PREFLIGHT_RESPONSE);
+            }
             if (!docs.serves(path)) {
                 String hint = api.settings().docs() ? " The page /docs/ lists the operations." : "";
                 throw new Refusal(Problem.Code.NOT_FOUND, "This service has no such path." + hint);
@@ -157,7 +167,7 @@ final class Endpoint {
             Connection.interruptOnClose(request, exchange);
         }
         CompletionStage<Object> accepted =
-                receive(request, operation, parameters).thenApply(value -> accept(caller, value));
+                receive(request, operation, parameters).thenApply(value -> accept(caller, operation, value));
         if (target.events()) {
             new EventStream(api, operation, exchange, failures, request).start(accepted);
         } else {
@@ -200,6 +210,12 @@ final class Endpoint {
             parameters.requireNone();
             bodies.check(request.entity());
             String key = Headers.single(request, IdempotencyKeys.HEADER);
+            if (key == null && kind.needsKey()) {
+                throw new Refusal(
+                        Problem.Code.INVALID,
+                        "This operation needs an Idempotency-Key header, because its wait can fail after the command"
+                                + " is applied. Send a new value for each command, and keep it for retries.");
+            }
             return new Exchange.Options(key == null ? null : IdempotencyKeys.scoped(caller, key), timeout, false, null);
         }
         String tag = kind == Operation.Kind.QUERY ? Headers.single(request, "If-None-Match") : null;
@@ -221,9 +237,11 @@ final class Endpoint {
         return bodies.skip(request).thenApply(skipped -> parameters.read(operation.request()));
     }
 
-    private Object accept(String caller, Object request) {
-        api.catalog().check(request);
-        api.access().authorize(caller, request);
+    private Object accept(String caller, Operation operation, Object request) {
+        operation.forEachRequest(request, each -> {
+            api.catalog().check(each);
+            api.access().authorize(caller, each);
+        });
         return request;
     }
 

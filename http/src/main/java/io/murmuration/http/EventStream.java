@@ -114,7 +114,8 @@ final class EventStream {
             Query<?> query, Position position, @Nullable Versioned<?> answer, @Nullable Throwable failure) {
         try {
             // A revoked token must not keep its stream.
-            api.access().authorize(api.access().authenticate(request), query);
+            String caller = api.access().authenticate(request);
+            operation.forEachRequest(query, each -> api.access().authorize(caller, each));
             if (answer != null) {
                 return Pair.create(new Position(answer.version()), event(answer));
             }

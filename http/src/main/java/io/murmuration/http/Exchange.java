@@ -126,9 +126,9 @@ final class Exchange {
         return started;
     }
 
-    /** Every call of the group passes through here. */
+    /** Every call of the group passes through here. The later waits of an event stream stay out of its trace. */
     private <T> T call(Supplier<T> call) {
-        return observation == null ? call.get() : RequestObservations.within(observation, call);
+        return observation == null || response.isDone() ? call.get() : RequestObservations.within(observation, call);
     }
 
     /** Ends the current wait, and any later one, with a CancellationException. Other calls continue. */
@@ -160,6 +160,9 @@ final class Exchange {
         synchronized (this) {
             aborted = true;
         }
-        finish(Failures.stopping(outcome()).toResponse());
+        Problem.Outcome reached = outcome();
+        // A 503 invites a retry, which only a key makes safe.
+        boolean lost = reached == Problem.Outcome.APPLIED && options.key() == null;
+        finish((lost ? Failures.replyLost() : Failures.stopping(reached)).toResponse());
     }
 }

@@ -42,6 +42,13 @@ final class Failures {
         return outcome == Outcome.UNKNOWN ? unknown() : retry(Code.UNAVAILABLE, outcome, "This node is stopping.");
     }
 
+    static Problem replyLost() {
+        return Problem.of(
+                Code.REPLY_LOST,
+                Outcome.APPLIED,
+                "The command was applied, but its reply is not available. Do not send it again.");
+    }
+
     /** {@code reached} is how far the request's command had come. */
     Problem toProblem(Throwable thrown, Operation operation, Outcome reached) {
         Throwable failure = cause(thrown);
@@ -60,10 +67,7 @@ final class Failures {
         } else if (failure instanceof OutcomeUnknownException.ReplyLost
                 || (failure instanceof IOException && reached == Outcome.APPLIED)) {
             warn(operation, failure);
-            return Problem.of(
-                    Code.REPLY_LOST,
-                    Outcome.APPLIED,
-                    "The command was applied, but its reply is not available. Do not send it again.");
+            return replyLost();
         } else if (failure instanceof OutcomeUnknownException) {
             return unknown();
         }
@@ -99,15 +103,18 @@ final class Failures {
     }
 
     private Problem notApplied(NotAppliedException failure, Operation operation, Outcome outcome) {
+        // Their statuses ask for a corrected request, which must not follow an applied command.
+        boolean wrongRequest =
+                failure instanceof NotAppliedException.TooLarge || failure instanceof NotAppliedException.Unsupported;
         if (failure instanceof NotAppliedException.Overloaded overloaded) {
             long seconds = Math.max(1, (overloaded.retryAfter().toMillis() + 999) / 1000);
             return retry(Code.OVERLOADED, outcome, "The service is overloaded.")
                     .withHeader(Problem.RETRY_AFTER, String.valueOf(seconds));
-        } else if (failure instanceof NotAppliedException.TooLarge) {
-            return Problem.of(Code.TOO_LARGE, outcome, String.valueOf(failure.getMessage()));
-        } else if (failure instanceof NotAppliedException.QueryFailed) {
+        } else if (failure instanceof NotAppliedException.QueryFailed || (wrongRequest && outcome == Outcome.APPLIED)) {
             warn(operation, failure);
             return Problem.of(Code.FAILED, outcome, "The query failed." + SEE_LOG);
+        } else if (failure instanceof NotAppliedException.TooLarge) {
+            return Problem.of(Code.TOO_LARGE, outcome, String.valueOf(failure.getMessage()));
         } else if (failure instanceof NotAppliedException.Unsupported) {
             warn(operation, failure);
             return Problem.of(Code.UNSUPPORTED, outcome, "The service cannot process this request." + SEE_LOG);

@@ -93,8 +93,8 @@ public final class HttpApi {
 
     /**
      * Exposes a command whose response waits for a condition, such as a fair acquire that joins a line and waits for
-     * its turn. The response is the query's answer, when it satisfies the condition or the wait ends. A repeat with the
-     * same idempotency key waits again without applying the command again.
+     * its turn. The response is the query's answer, when it satisfies the condition or the wait ends. Each request
+     * needs an idempotency key. A repeat with the same key waits again without applying the command again.
      *
      * @param type the command's record
      * @param queryType the class of the query to wait on, which need not be exposed
@@ -158,8 +158,8 @@ public final class HttpApi {
     }
 
     /**
-     * Adds a check of requests. Unlike a check in the record's constructor, it does not run when the log is replayed,
-     * so a later release may tighten it.
+     * Adds a check of requests, and of the commands and queries inside them. Unlike a check in the record's
+     * constructor, it does not run when the log is replayed, so a later release may tighten it.
      *
      * @param type an exposed record, or an interface of some
      * @param check throws an {@link IllegalArgumentException}, whose message the caller gets with the status 400
@@ -197,8 +197,8 @@ public final class HttpApi {
     }
 
     /**
-     * Adds a rule that each request must pass, or else gets the status 403. An event stream is checked again before
-     * each event.
+     * Adds a rule that each request must pass, or else gets the status 403. So must each command or query inside it. An
+     * event stream is checked again before each event.
      *
      * @param allowed tests the caller's name, which is empty without authentication, and the command or query
      * @return this builder
@@ -226,8 +226,8 @@ public final class HttpApi {
      * is stopped. Returns once the port is open.
      *
      * @return the server
-     * @throws IllegalArgumentException if a setting or one of its files is invalid, or an exposed type contains a
-     *     command or query that is not exposed
+     * @throws IllegalArgumentException if a setting or one of its files is invalid, an exposed type contains a command
+     *     or query that is not exposed, or the group has no function for an exposed type
      * @throws IllegalStateException if the port cannot be opened
      */
     public HttpServer bind() {
@@ -264,7 +264,7 @@ public final class HttpApi {
      * Returns the OpenAPI 3.1 document, for example to generate a client during a build.
      *
      * @return the JSON that {@code /openapi.json} serves
-     * @throws IllegalArgumentException as for {@link #bind()}
+     * @throws IllegalArgumentException if a setting is invalid, or an exposed type contains one that is not exposed
      */
     public String openApi() {
         return OpenApi.of(definition());

@@ -89,6 +89,13 @@ public final class HttpServer implements AutoCloseable {
         }
         HttpServer server = new HttpServer(api, endpoint, connections, binding);
         announce(api, server.uri);
+        if (others != null && api.access().restricts()) {
+            LOG.warn(
+                    "[{}] The HTTP API's authentication and rules do not cover the other routes at {}. Make sure that"
+                            + " those check their callers.",
+                    api.client().group(),
+                    server.uri);
+        }
         return server;
     }
 
@@ -104,6 +111,10 @@ public final class HttpServer implements AutoCloseable {
         // A body, a command, a wait and a query, in one request.
         own.put("idle-timeout", (2 * settings.askTimeout().toSeconds() + settings.waitSecondsMax() + 30) + " s");
         own.put("parsing.max-uri-length", 8192);
+        // The health checks of load balancers use HTTP/1.0, which needs no Host header.
+        if (config.getString(PEKKO + "default-host-header").isEmpty()) {
+            own.put("default-host-header", "localhost");
+        }
         // These would log a caller's headers, tokens included.
         own.put("parsing.illegal-header-warnings", false);
         own.put("parsing.error-logging-verbosity", "simple");

@@ -70,10 +70,11 @@ final class OpenApi {
         ObjectNode post = start(operation, "");
         ArrayNode parameters = post.putArray("parameters");
         parameters.add(parameter(
-                IdempotencyKeys.HEADER,
-                "header",
-                "A new value for each command. Repeats with it get the first result, and are not applied again.",
-                typed("string").put("minLength", 1).put("maxLength", Keys.LENGTH_MAX)));
+                        IdempotencyKeys.HEADER,
+                        "header",
+                        "A new value for each command. Repeats get the first result, and are not applied again.",
+                        typed("string").put("minLength", 1).put("maxLength", Keys.LENGTH_MAX))
+                .put("required", operation.kind().needsKey()));
         if (operation.kind() == Operation.Kind.COMMAND_WHEN) {
             parameters.add(waitParameter(operation, "How long to hold the command back while it would find nothing."));
         } else if (operation.kind() == Operation.Kind.COMMAND_THEN_AWAIT) {
@@ -181,7 +182,8 @@ final class OpenApi {
         if (api.access().authenticator() != null) {
             problem(responses, "401", "The credentials are missing or wrong.");
         }
-        retryAfter(problem(responses, "503", "The service is overloaded or unavailable. Retry on any node."));
+        retryAfter(problem(
+                responses, "503", "The service is overloaded or unavailable. Retry the same request on any node."));
         problem(responses, "default", "Another problem.");
     }
 

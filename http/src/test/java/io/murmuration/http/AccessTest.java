@@ -149,6 +149,42 @@ final class AccessTest {
     }
 
     @Test
+    void onlyAListedOriginGetsThroughABrowsersPreflightAndReadsResponses() throws IOException {
+        String allowed = "Access-Control-Allow-Origin";
+        String shop = "Origin: https://shop.example";
+        String other = "Origin: https://other.example";
+        String method = "Access-Control-Request-Method: POST";
+        try (Wire browser = new Wire(PORT)) {
+            Wire.Reply preflight =
+                    browser.send("OPTIONS", "/add", "", shop, method).receive();
+            assertThat(preflight.status()).isEqualTo(204);
+            assertThat(preflight.headers())
+                    .containsEntry(allowed, "https://shop.example")
+                    .containsEntry("Access-Control-Allow-Headers", "Authorization, *")
+                    .doesNotContainKey("Access-Control-Allow-Credentials");
+            assertThat(browser.send("OPTIONS", "/add", "", other, method)
+                            .receive()
+                            .status())
+                    .isEqualTo(405);
+            assertThat(browser.send("OPTIONS", "/secret-reset", "", shop, method)
+                            .receive()
+                            .status())
+                    .isEqualTo(404);
+        }
+        Wire.Reply added = post(PORT, "/add", add("shared", 1), shop, ALICE);
+        Wire.Reply refused = post(PORT, "/add", add("shared", 1), shop);
+
+        assertThat(added.summary()).isEqualTo("200 \"1\"");
+        assertThat(added.headers().get("Access-Control-Expose-Headers")).contains("ETag", "Retry-After");
+        assertThat(refused.status()).isEqualTo(401);
+        assertThat(refused.headers()).containsEntry(allowed, "https://shop.example");
+        assertThat(get(PORT, "/value-of/events?name=a", shop, ALICE).headers()).containsKey(allowed);
+        assertThat(get(PORT, "/value-of?name=a", other, ALICE).headers())
+                .containsEntry("Vary", "Origin")
+                .doesNotContainKey(allowed);
+    }
+
+    @Test
     void aReboundNameCannotReadFromLoopback() throws IOException {
         assertThat(SERVER.uri().getHost()).isEqualTo("127.0.0.1");
         for (String path : new String[] {"/value-of?name=a", "/value-of/events?name=a", "/openapi.json"}) {

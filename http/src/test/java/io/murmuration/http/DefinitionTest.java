@@ -111,6 +111,16 @@ final class DefinitionTest {
     }
 
     @Test
+    void refusesATypeThatTheGroupHasNoFunctionFor() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(TestNode.api("").command(Allowed.class)::bind)
+                .withMessageContaining("Add .on(Allowed.class");
+        assertThatIllegalArgumentException()
+                .isThrownBy(TestNode.api("").query(JobQueue.Length.class)::route)
+                .withMessageContaining("Add .answering(Length.class");
+    }
+
+    @Test
     void refusesACheckThatWouldNeverRun() {
         assertThatIllegalArgumentException()
                 .isThrownBy(TestNode.api("").checking(Counters.SecretReset.class, reset -> {})::bind)

@@ -68,6 +68,8 @@ final class OpenApiTest {
             {"\"type\":\"Point\",", ""},
             {"\"maybe\":{", "\"maybe\":{\"type\":\"Point\","},
             {"GREEN", "BLUE"},
+            {"\"RED\":null", "\"BLUE\":null"},
+            {"\"7\":", "\"seven\":"},
             {"\"b\",\"a\"", "\"a\",\"a\""}
         };
         for (String[] edit : edits) {

@@ -62,6 +62,8 @@ final class OutcomesTest {
                 .isEqualTo("{\"name\":\"\",\"numbers\":[],\"flag\":null,\"point\":null}");
         assertThat(get(PORT, "/echo?name=a&name=b").body()).contains("/name occurs more than once");
         assertThat(get(PORT, "/echo?name=a&numbers=1.5").body()).contains("/numbers/0 must be a whole number");
+        assertThat(get(PORT, "/echo?name=a&numbers=%205").body()).contains("/numbers/0 must be a whole number");
+        assertThat(get(PORT, "/echo?name=a&flag=true%0A").body()).contains("/flag must be true or false");
         assertThat(get(PORT, "/echo?name=a&flag=yes").body()).contains("/flag must be true or false");
         assertThat(get(PORT, "/echo?name=%FF").body()).contains("not valid UTF-8");
         assertThat(get(PORT, "/echo?nam=a").body()).contains("/nam is unknown");

@@ -57,7 +57,12 @@ final class StrictInputTest {
             ["b","a"]                  | "a"                          | /containers/set must be an array
             ["b","a"]                  | ["a","a"]                    | /containers/set/1 repeats an earlier element
             "7":                       | "x":                         | /containers/map/x has an invalid name
-            "7":                       | " 7":[],"7":                 | /containers/map/7 is another spelling
+            "7":                       | "-0":[],"0":                 | /containers/map/0 is another spelling
+            "7":                       | " 7":                        | /containers/map/ 7 has an invalid name
+            "single":0.1               | "single":1e-60               | /numbers/single must be a number within
+            1.0E300                    | -0.1e-400                    | /numbers/real is too close to zero
+            +01:00[Europe              | +05:00[Europe                | /times/zoned must be
+            12:00:00.000000001Z        | 23:59:60Z                    | /times/instant must be
             "type":"Group",            | ''                           | /figure/type is missing. It must be one of
             "type":"Group"             | "type":"java.lang.Thread"    | /figure/type must be one of the strings [Point,
             "value":"GREEN"            | "value":"GREEN","x":1        | /figure/parts/1 must have exactly the fields
@@ -77,6 +82,24 @@ final class StrictInputTest {
         assertRefused("{}".getBytes(UTF_16BE), "not valid JSON");
         assertRefused(new byte[] {'"', (byte) 0xC0, (byte) 0xAF, '"'}, "not valid UTF-8");
         assertRefused(" \n".getBytes(UTF_8), "is blank");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1.0E300, 0.0",
+        "1.0E300, -0.0",
+        "1.0E300, 4.9E-324",
+        "01-31T12:00:00+01:00[, 10-27T02:30:00+01:00[",
+        "01-31T12:00:00+01:00[, 10-27T02:30:00+02:00["
+    })
+    void keepsZerosAndBothOffsetsOfARepeatedHour(String part, String replacement) throws IOException {
+        String json = Everything.JSON.replace(part, replacement);
+
+        Object value = SHAPE.read(StrictJson.parse(UTF_8.encode(json)));
+
+        assertThat(new String(StrictJson.write(SHAPE, value), UTF_8))
+                .isEqualTo(json)
+                .contains(replacement);
     }
 
     @Test

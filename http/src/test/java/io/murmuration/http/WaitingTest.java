@@ -13,6 +13,7 @@ import io.murmuration.http.Counters.Clear;
 import io.murmuration.http.Counters.Reached;
 import io.murmuration.http.Counters.ValueOf;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -105,11 +106,62 @@ final class WaitingTest {
                         ? result
                         : CompletableFuture.failedFuture(new NotAppliedException.NoLeader("")));
         try (HttpServer server = blocking(failing, "")) {
-            assertThat(post(server.port(), "/add", add("unheard", 2)).summary()).isEqualTo("503 unavailable applied");
+            assertThat(post(server.port(), "/add", add("unheard", 2)).body())
+                    .contains("400", "needs an Idempotency-Key");
+            assertThat(TestNode.valueOf("unheard")).isZero();
+            assertThat(post(server.port(), "/add", add("unheard", 2), "Idempotency-Key: unheard")
+                            .summary())
+                    .isEqualTo("503 unavailable applied");
             assertThat(post(server.port(), "/clear", "{\"name\":\"unheard\"}").summary())
                     .isEqualTo("503 unavailable not-applied");
             assertThat(TestNode.valueOf("unheard")).isEqualTo(2);
         }
+    }
+
+    @Test
+    void noStatusAsksToCorrectACommandThatWasApplied() throws IOException {
+        Spy failing = new Spy(
+                TestNode.COUNTERS,
+                (method, result) -> method.equals("ask")
+                        ? result
+                        : CompletableFuture.failedFuture(new NotAppliedException.Unsupported("")));
+        try (HttpServer server = blocking(failing, "")) {
+            assertThat(post(server.port(), "/add", add("unanswered", 2), "Idempotency-Key: unanswered")
+                            .summary())
+                    .isEqualTo("500 failed applied");
+            assertThat(get(server.port(), "/openapi.json").json().at("/paths/~1add/post/parameters/0/required"))
+                    .hasToString("true");
+        }
+    }
+
+    @Test
+    void anAbortInvitesNoRetryOfACommandThatWasAppliedWithoutAKey() {
+        Exchange exchange = new Exchange(
+                TestNode.COUNTERS, new Exchange.Options(null, Duration.ZERO, false, null), Duration.ofSeconds(5), null);
+        exchange.ask(new Add("aborted", 1)).toCompletableFuture().join();
+
+        exchange.abort();
+
+        assertThat(exchange.response().join().status().intValue()).isEqualTo(410);
+    }
+
+    @Test
+    void aValueThatTheAwaitedQueryRefusesIsTheCallersError() throws IOException {
+        TestNode.add("unasked", 1);
+        HttpApi api = TestNode.empty(TestNode.COUNTERS, "");
+        api.<Clear, Long>commandWhen(
+                Clear.class,
+                clear -> {
+                    throw new IllegalArgumentException("No such counter.");
+                },
+                value -> value > 0);
+        try (HttpServer server = api.bind()) {
+            for (String path : new String[] {"/clear", "/clear?wait=0"}) {
+                assertThat(post(server.port(), path, "{\"name\":\"unasked\"}").body())
+                        .contains("400", "No such counter.");
+            }
+        }
+        assertThat(TestNode.valueOf("unasked")).isOne();
     }
 
     @Test
@@ -125,7 +177,7 @@ final class WaitingTest {
             poll.send("GET", "/value-of?name=idle&wait=1", "", "If-None-Match: W/" + tag);
             until.send("GET", "/reached?name=idle&goal=1", "");
             when.send("POST", "/clear", "{\"name\":\"idle\"}");
-            then.send("POST", "/add", add("lonely", 1));
+            then.send("POST", "/add", add("lonely", 1), "Idempotency-Key: lonely");
             events.send("GET", "/value-of/events?name=idle", "").receive();
 
             assertThat(poll.receive().summary()).isEqualTo("304");
@@ -172,7 +224,7 @@ final class WaitingTest {
         String another = "/reached?name=gone&goal=0";
         try (HttpServer server = blocking(spy, "waiters-max = 1")) {
             try (Wire leaving = new Wire(server.port())) {
-                leaving.send(method, path, body);
+                leaving.send(method, path, body, "Idempotency-Key: gone" + path);
                 spy.awaitWaiters(1);
 
                 Wire.Reply refused = get(server.port(), another);

@@ -37,6 +37,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -220,6 +221,32 @@ final class TracingTest {
         assertThat(spans).hasSize(2);
         assertThat(spans.get(0).getParentSpanId()).isEqualTo(spans.get(1).getSpanId());
         assertThat(spans.get(1).getParentSpanContext().isValid()).isFalse();
+    }
+
+    @Test
+    void theLaterWaitsOfAnEventStreamStayOutOfItsRequestsTrace() throws Exception {
+        String trace = "5bf92f3577b34da6a3ce929d0e0e4736";
+        try (HttpServer server =
+                HttpApi.of(member.system(), replica).query(Total.class).bind()) {
+            HttpRequest request = HttpRequest.newBuilder(server.uri().resolve("/total/events?account=a"))
+                    .header("traceparent", "00-" + trace + "-00f067aa0ba902b7-01")
+                    .build();
+            Iterator<String> events = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .build()
+                    .send(request, HttpResponse.BodyHandlers.ofLines())
+                    .body()
+                    .filter(line -> line.startsWith("data:"))
+                    .iterator();
+            String first = events.next();
+            assertThat(replica.ask(new Deposit("a", 1))).succeedsWithin(WAIT);
+            assertThat(events.next()).isNotEqualTo(first);
+        }
+
+        assertThat(SPANS.getFinishedSpanItems())
+                .filteredOn(span -> span.getTraceId().equals(trace))
+                .extracting(SpanData::getName)
+                .containsExactly("await_change accounts total", "http get /total/events");
     }
 
     private static int deposit(String traceparent) throws Exception {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * A sealed interface: the object of one of its records, with that record's simple name in the field {@code type}. An
@@ -50,6 +51,12 @@ final class FamilyShape implements Shape {
         } catch (InvalidInput invalid) {
             throw invalid.inside(VALUE);
         }
+    }
+
+    @Override
+    public void forEachRecord(Object value, Consumer<Object> action) {
+        String name = SealedTypes.name(value.getClass());
+        Objects.requireNonNull(members.get(name), name).shape().forEachRecord(value, action);
     }
 
     @Override

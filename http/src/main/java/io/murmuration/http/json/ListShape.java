@@ -6,12 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +72,14 @@ record ListShape(Class<?> type, ResolvedType elementType, Shape element) impleme
         return type == Set.class
                 ? new LinkedHashSet<>()
                 : kinds().findFirst().orElse(KINDS.get(0)).empty().get();
+    }
+
+    @Override
+    public void forEachRecord(Object value, Consumer<Object> action) {
+        if (!(element instanceof Scalar)) {
+            Collection<?> values = value instanceof Collection<?> all ? all : Arrays.asList((Object[]) value);
+            values.stream().filter(Objects::nonNull).forEach(each -> element.forEachRecord(each, action));
+        }
     }
 
     @Override

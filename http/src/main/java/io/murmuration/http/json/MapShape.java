@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A map whose keys are scalars: a JSON object. */
@@ -41,6 +42,15 @@ record MapShape(Class<?> type, Scalar key, ResolvedType valueType, Shape value) 
             return key.read(key.fromText(name));
         } catch (InvalidInput invalid) {
             throw new InvalidInput("has an invalid name. Each key of this map must be " + key.expected() + ".");
+        }
+    }
+
+    @Override
+    public void forEachRecord(Object map, Consumer<Object> action) {
+        for (Object each : ((Map<?, ?>) map).values()) {
+            if (each != null) {
+                value.forEachRecord(each, action);
+            }
         }
     }
 

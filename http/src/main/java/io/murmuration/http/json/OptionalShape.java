@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An Optional, OptionalInt, OptionalLong or OptionalDouble: its content, or null. */
@@ -23,6 +24,14 @@ record OptionalShape(Class<?> type, ResolvedType contentType, Shape content) imp
             return value == null ? OptionalDouble.empty() : OptionalDouble.of((Double) value);
         }
         return Optional.ofNullable(value);
+    }
+
+    @Override
+    public void forEachRecord(Object value, Consumer<Object> action) {
+        Object present = contentOf(value);
+        if (present != null) {
+            content.forEachRecord(present, action);
+        }
     }
 
     @Override

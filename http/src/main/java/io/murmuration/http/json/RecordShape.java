@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A record: a JSON object with a field for each component, and no others. */
@@ -81,6 +82,23 @@ public final class RecordShape implements Shape {
         }
         JsonNode json = given == null ? NullNode.getInstance() : given;
         return json.isNull() && component.nullable() ? null : component.shape().read(json);
+    }
+
+    @Override
+    public void forEachRecord(Object value, Consumer<Object> action) {
+        action.accept(value);
+        for (Component component : components.values()) {
+            try {
+                Object part = component.shape() instanceof Scalar
+                        ? null
+                        : component.accessor().invoke(value);
+                if (part != null) {
+                    component.shape().forEachRecord(part, action);
+                }
+            } catch (ReflectiveOperationException thrown) {
+                throw new IllegalStateException("The accessor " + component.name() + " threw.", thrown);
+            }
+        }
     }
 
     @Override

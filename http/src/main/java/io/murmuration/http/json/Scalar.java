@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.time.DateTimeException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ record Scalar(
     }
 
     @Override
+    public void forEachRecord(Object value, Consumer<Object> action) {}
+
+    @Override
     public void write(Object value, JsonGenerator out) throws IOException {
         if (isText()) {
             out.writeString(text.apply(value));
@@ -49,11 +53,11 @@ record Scalar(
         return schema.path("type").asText().equals("string");
     }
 
-    /** Text that is not JSON becomes a string, so that the error says what was expected. */
+    /** Text that is not JSON, or is padded, becomes a string, so that the error says what was expected. */
     @Override
     public JsonNode fromText(String text) {
         try {
-            return Shape.super.fromText(text);
+            return text.strip().equals(text) ? Shape.super.fromText(text) : TextNode.valueOf(text);
         } catch (InvalidInput notJson) {
             return TextNode.valueOf(text);
         }

@@ -14,6 +14,7 @@ import java.time.OffsetDateTime;
 import java.time.Period;
 import java.time.YearMonth;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.TemporalAccessor;
@@ -80,16 +81,12 @@ final class Scalars {
         add(like("123e4567-e89b-42d3-a456-426614174000", "uuid", Scalars::uuid, null), UUID.class);
         add(like("https://example.com/a", "uri-reference", URI::create, null), URI.class);
 
-        add(like("2030-01-31T12:00:00Z", "date-time", Instant::parse, null), Instant.class);
+        add(like("2030-01-31T12:00:00Z", "date-time", Scalars::instant, null), Instant.class);
         add(
                 like("2030-01-31T12:00:00+01:00", "date-time", OffsetDateTime::parse, DateTimeFormatter.ISO_DATE_TIME),
                 OffsetDateTime.class);
         add(
-                like(
-                        "2030-01-31T12:00:00+01:00[Europe/Paris]",
-                        null,
-                        ZonedDateTime::parse,
-                        DateTimeFormatter.ISO_DATE_TIME),
+                like("2030-01-31T12:00:00+01:00[Europe/Paris]", null, Scalars::zoned, DateTimeFormatter.ISO_DATE_TIME),
                 ZonedDateTime.class);
         add(
                 like("2030-01-31T12:00:00", null, LocalDateTime::parse, DateTimeFormatter.ISO_DATE_TIME),
@@ -108,6 +105,17 @@ final class Scalars {
     /** Null if the type is not a scalar. */
     static @Nullable Scalar of(Class<?> type) {
         return type.isEnum() ? constants(type) : BY_TYPE.get(type);
+    }
+
+    /** The schema of a map's keys, which are strings whatever their type. */
+    static ObjectNode nameSchema(Scalar key) {
+        ObjectNode name = schema("string").put("description", "Must be " + key.expected() + ".");
+        return switch (key.schema().path("type").asText()) {
+            case "boolean" -> name.put("pattern", "^(true|false)$");
+            case "integer" -> name.put("pattern", WHOLE);
+            case "number" -> name.put("pattern", DECIMAL);
+            default -> key.schema().deepCopy();
+        };
     }
 
     private static void add(Scalar scalar, Class<?>... types) {
@@ -140,7 +148,8 @@ final class Scalars {
                 schema("number").put("format", format),
                 in -> {
                     Number value = narrow.apply(in.doubleValue());
-                    return in.isNumber() && Double.isFinite(value.doubleValue()) ? value : null;
+                    boolean vanished = value.doubleValue() == 0 && in.doubleValue() != 0;
+                    return in.isNumber() && Double.isFinite(value.doubleValue()) && !vanished ? value : null;
                 },
                 Object::toString);
     }
@@ -188,6 +197,19 @@ final class Scalars {
             at += Character.charCount(point);
         }
         return text;
+    }
+
+    /** Instant.parse would move a leap second back. */
+    private static @Nullable Instant instant(String text) {
+        TemporalAccessor parsed = DateTimeFormatter.ISO_INSTANT.parse(text);
+        return parsed.query(DateTimeFormatter.parsedLeapSecond()) ? null : Instant.from(parsed);
+    }
+
+    /** ZonedDateTime.parse would replace an offset that the zone does not have at that time. */
+    private static @Nullable ZonedDateTime zoned(String text) {
+        TemporalAccessor parsed = DateTimeFormatter.ISO_ZONED_DATE_TIME.parse(text);
+        ZonedDateTime time = ZonedDateTime.from(parsed);
+        return time.getOffset().equals(ZoneOffset.from(parsed)) ? time : null;
     }
 
     /** UUID.fromString also accepts shortened groups. */

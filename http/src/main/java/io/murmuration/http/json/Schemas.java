@@ -161,6 +161,7 @@ public final class Schemas {
         } else if (shape instanceof MapShape map) {
             schema.put("type", "object")
                     .set("additionalProperties", context.createDefinitionReference(map.valueType()));
+            schema.set("propertyNames", Scalars.nameSchema(map.key()));
         } else if (shape instanceof FamilyShape) {
             schema = reference(nameOf(type));
         } else {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,9 @@ public sealed interface Shape permits Scalar, OptionalShape, ListShape, MapShape
 
     /** Writes a value, or throws an IOException if JSON cannot express it. */
     void write(Object value, JsonGenerator out) throws IOException;
+
+    /** Passes on each record in a value that {@link #read} has returned, outer ones first. */
+    void forEachRecord(Object value, Consumer<Object> action);
 
     /** Whether the JSON form is a string, which a URL or a map's key holds without quotes. */
     default boolean isText() {

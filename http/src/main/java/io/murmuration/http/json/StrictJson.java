@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses exactly one JSON value in UTF-8, without duplicate names and within fixed limits, and writes JSON. */
@@ -62,7 +64,7 @@ public final class StrictJson {
     }
 
     static JsonNode parse(String text) {
-        try (JsonParser parser = MAPPER.createParser(text)) {
+        try (JsonParser parser = new UnderflowGuard(MAPPER.createParser(text))) {
             return parseOne(parser);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -93,6 +95,24 @@ public final class StrictJson {
 
     private static String pointerOf(JsonParser parser) {
         return InvalidInput.shorten(parser.getParsingContext().pathAsPointer().toString());
+    }
+
+    /** A tree cannot tell a number that is too small for a double from zero. */
+    private static final class UnderflowGuard extends JsonParserDelegate {
+        private static final Pattern ZERO = Pattern.compile("[-0.]+([eE].*)?");
+
+        UnderflowGuard(JsonParser parser) {
+            super(parser);
+        }
+
+        @Override
+        public double getDoubleValue() throws IOException {
+            double value = super.getDoubleValue();
+            if (value == 0 && !ZERO.matcher(getText()).matches()) {
+                throw new InvalidInput(pointerOf(this), "is too close to zero for a double.");
+            }
+            return value;
+        }
     }
 
     /** Writes a value on one line, or throws an IOException if JSON cannot express it. */
