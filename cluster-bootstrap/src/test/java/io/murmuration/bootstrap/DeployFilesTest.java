@@ -64,7 +64,9 @@ final class DeployFilesTest {
     void aPodDiscoversTheOthersThroughTheHeadlessServiceWithTls() {
         Config config = load(environment);
 
-        assertThat(NodeConfig.unknownKeys(config)).isEmpty();
+        // The starter has murmuration-http, which checks its own keys. This module does not.
+        assertThat(NodeConfig.unknownKeys(config.withoutPath("murmuration.http")))
+                .isEmpty();
         assertThat(config.getStringList("murmuration.members"))
                 .hasSize(Integer.parseInt(
                         find(manifest, "replicas: (\\d+)").get(0).group(1)))

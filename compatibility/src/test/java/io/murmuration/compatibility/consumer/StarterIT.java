@@ -63,6 +63,7 @@ final class StarterIT {
             assertThat(Http.post(port + 3, "/items/bolt/reserve/4", "k".repeat(257)))
                     .startsWith("400 ");
             assertThat(Http.post(port + 1, "/items/bolt/restock/0")).startsWith("400 ");
+            assertThat(Http.post(port + 1, "/items/bolt/restock/5/")).startsWith("404 Use GET /leader");
             stop(cluster);
         }
     }

@@ -25,7 +25,7 @@ public final class Main {
             Config http = config.getConfig("inventory.http").withFallback(config.getConfig("murmuration.http"));
             api.configured(http);
 
-            // TextRoutes checks no token. A new service deletes it, and always calls bind().
+            // TextRoutes checks no token, rule or origin. A new service deletes it, and always calls bind().
             HttpServer server =
                     http.getString("tokens-file").isEmpty() ? api.bind(TextRoutes.of(inventory)) : api.bind();
             System.out.println("Listening on " + server.uri());

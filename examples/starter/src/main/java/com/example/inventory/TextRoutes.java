@@ -3,6 +3,8 @@ package com.example.inventory;
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
 import io.murmuration.Replica;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,28 +21,31 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class TextRoutes {
     private static final Pattern READ = Pattern.compile("GET /items/([^/]+)");
     private static final Pattern CHANGE = Pattern.compile("POST /items/([^/]+)/(restock|reserve)/(-?\\d{1,18})");
-    private static final String ROUTES = "See /docs/, or use GET /leader, GET /items/ITEM, POST /items/ITEM/restock/N"
-            + " or POST /items/ITEM/reserve/N.";
+    private static final String ROUTES =
+            "Use GET /leader, GET /items/ITEM, POST /items/ITEM/restock/N or POST /items/ITEM/reserve/N.";
 
     private TextRoutes() {}
 
     static Route of(Replica<Inventory> inventory) {
-        return Directives.extractActorSystem(system -> Directives.handle(request -> request.discardEntityBytes(system)
-                .completionStage()
-                .thenCompose(discarded -> route(inventory, request))
-                .exceptionally(failure -> failed(Objects.requireNonNullElse(failure.getCause(), failure)))));
+        Route routes =
+                Directives.extractActorSystem(system -> Directives.handle(request -> request.discardEntityBytes(system)
+                        .completionStage()
+                        .thenCompose(discarded -> route(inventory, request))
+                        .exceptionally(failure -> failed(Objects.requireNonNullElse(failure.getCause(), failure)))));
+        // Pekko's own timeout would answer 503, although the command may be applied.
+        return Directives.withoutRequestTimeout(() -> routes);
     }
 
     private static CompletionStage<HttpResponse> route(Replica<Inventory> inventory, HttpRequest request) {
-        String line = request.method().value().replace("HEAD", "GET") + " /"
-                + String.join("/", request.getUri().pathSegments());
+        String path = URLDecoder.decode(request.getUri().getPathString().replace("+", "%2B"), StandardCharsets.UTF_8);
+        String line = request.method().value().replace("HEAD", "GET") + " " + path;
         Matcher change = CHANGE.matcher(line);
         if (change.matches()) {
             long quantity = Long.parseLong(change.group(3));
             Inventory.Change command = change.group(2).equals("restock")
                     ? new Inventory.Restock(change.group(1), quantity)
                     : new Inventory.Reserve(change.group(1), quantity);
-            Optional<String> key = request.getHeader("Idempotency-Key").map(HttpHeader::value);
+            Optional<String> key = request.getHeader("Idempotency-Key").map(TextRoutes::storedKey);
             return ok(key.isEmpty() ? inventory.ask(command) : inventory.ask(key.get(), command));
         }
         Matcher read = READ.matcher(line);
@@ -52,6 +57,11 @@ final class TextRoutes {
             return ok(inventory.status().thenApply(status -> Objects.requireNonNullElse(status.leader(), "none")));
         }
         return CompletableFuture.completedFuture(text(404, ROUTES));
+    }
+
+    /** Keys are stored with one character for each byte of the header, which Pekko HTTP has decoded as UTF-8. */
+    private static String storedKey(HttpHeader header) {
+        return new String(header.value().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
     private static CompletionStage<HttpResponse> ok(CompletionStage<?> result) {

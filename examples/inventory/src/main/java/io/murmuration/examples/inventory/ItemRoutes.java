@@ -9,6 +9,8 @@ import io.murmuration.examples.inventory.Inventory.Reserve;
 import io.murmuration.examples.inventory.Inventory.Restock;
 import io.murmuration.examples.inventory.Inventory.Shortage;
 import io.murmuration.machine.Keys;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class ItemRoutes {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern PATH = Pattern.compile("/(\\w+)/([^/]+)(/\\w+)?");
-    private static final String ROUTES = "See /docs/, or use GET /items/ITEM, POST /items/ITEM/restock?quantity=N,"
+    private static final String ROUTES = "Use GET /items/ITEM, POST /items/ITEM/restock?quantity=N,"
             + " POST /items/ITEM/reserve?quantity=N&seconds=N, GET /reservations/ID or POST /reservations/ID/confirm.";
 
     private final Replica<Inventory> inventory;
@@ -43,17 +45,21 @@ final class ItemRoutes {
     }
 
     Route route() {
-        return Directives.extractActorSystem(system -> Directives.handle(request -> request.discardEntityBytes(system)
-                .completionStage()
-                .thenCompose(discarded -> answer(request))
-                .exceptionally(failure -> failed(Objects.requireNonNullElse(failure.getCause(), failure)))
-                .thenApply(response -> HttpResponse.create()
-                        .withStatus(response.status())
-                        .withEntity(ContentTypes.APPLICATION_JSON, JSON.valueToTree(response.body()) + "\n"))));
+        Route routes =
+                Directives.extractActorSystem(system -> Directives.handle(request -> request.discardEntityBytes(system)
+                        .completionStage()
+                        .thenCompose(discarded -> answer(request))
+                        .exceptionally(failure -> failed(Objects.requireNonNullElse(failure.getCause(), failure)))
+                        .thenApply(response -> HttpResponse.create()
+                                .withStatus(response.status())
+                                .withEntity(ContentTypes.APPLICATION_JSON, JSON.valueToTree(response.body()) + "\n"))));
+        // Pekko's own timeout would answer 503, although the command may be applied.
+        return Directives.withoutRequestTimeout(() -> routes);
     }
 
     private CompletionStage<Response> answer(HttpRequest request) {
-        Matcher path = PATH.matcher("/" + String.join("/", request.getUri().pathSegments()));
+        Matcher path = PATH.matcher(
+                URLDecoder.decode(request.getUri().getPathString().replace("+", "%2B"), StandardCharsets.UTF_8));
         if (!path.matches()) {
             return CompletableFuture.completedFuture(error(404, ROUTES));
         }
@@ -118,13 +124,18 @@ final class ItemRoutes {
     private static String key(HttpRequest request) {
         List<String> keys = StreamSupport.stream(request.getHeaders().spliterator(), false)
                 .filter(header -> header.is("idempotency-key"))
-                .map(HttpHeader::value)
+                .map(ItemRoutes::storedKey)
                 .toList();
         if (keys.size() != 1 || keys.get(0).isEmpty() || keys.get(0).length() > Keys.LENGTH_MAX) {
             throw new IllegalArgumentException("Send one Idempotency-Key header of 1 to " + Keys.LENGTH_MAX
                     + " characters. Choose a new key for each request, and keep it for retries.");
         }
         return keys.get(0);
+    }
+
+    /** Keys are stored with one character for each byte of the header, which Pekko HTTP has decoded as UTF-8. */
+    private static String storedKey(HttpHeader header) {
+        return new String(header.value().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
     private static UUID id(String text) {
@@ -136,7 +147,12 @@ final class ItemRoutes {
     }
 
     private static int number(HttpRequest request, String name, int max) {
-        List<String> values = request.getUri().query().getAll(name);
+        List<String> values = Pattern.compile("&")
+                .splitAsStream(
+                        request.getUri().queryString(StandardCharsets.UTF_8).orElse(""))
+                .filter(parameter -> parameter.startsWith(name + "="))
+                .map(parameter -> parameter.substring(name.length() + 1))
+                .toList();
         int value = values.size() == 1 && values.get(0).matches("\\d{1,9}") ? Integer.parseInt(values.get(0)) : 0;
         if (value < 1 || value > max) {
             throw new IllegalArgumentException("The query parameter " + name + " is "

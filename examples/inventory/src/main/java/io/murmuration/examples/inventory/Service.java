@@ -39,7 +39,7 @@ public final class Service {
         Config http = config.getConfig("http")
                 .withFallback(node.system().settings().config().getConfig("murmuration.http"));
         api.configured(http);
-        // ItemRoutes checks no token.
+        // ItemRoutes checks no token, rule or origin. Drop it if you restrict access in code.
         HttpServer server =
                 http.getString("tokens-file").isEmpty() ? api.bind(new ItemRoutes(inventory).route()) : api.bind();
         System.out.println("Listening on " + server.uri());

@@ -4,23 +4,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.OutcomeUnknownException;
+import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
 import io.murmuration.examples.inventory.demo.Warehouse;
 import io.murmuration.testkit.jvm.FreePorts;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +48,7 @@ final class ServiceTest {
 
     private static Warehouse warehouse;
     private static MurmurationNode node;
+    private static Replica<Inventory> inventory;
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
@@ -47,7 +63,7 @@ final class ServiceTest {
                 "-Dmurmuration.data-dir=" + data,
                 "-Dinventory.http.port=" + PORT,
                 "-Dinventory.webhook=" + warehouse.url()));
-        Service.start(node);
+        inventory = Service.start(node);
         await().atMost(LONG)
                 .until(() -> post("/items/nut/restock?quantity=1", "first").startsWith("200 "));
     }
@@ -104,6 +120,66 @@ final class ServiceTest {
     }
 
     @Test
+    void readsRequestsAsTheJdksServerDid() throws Exception {
+        for (String path : List.of("/items/pin/restock/", "/items//pin/restock", "/items/pin//restock")) {
+            assertThat(post(path + "?quantity=1", "path")).startsWith("404 {\"error\":\"Use GET /items/ITEM,");
+        }
+        assertThat(send("GET", "/items/a+b%2Bc")).contains("a+b+c");
+        assertThat(post("/items/pin/restock?quantity", "path")).contains("quantity is missing");
+        assertThat(post("/items/p%69n/restock?x=a=b&quantity=%31", "path")).isEqualTo("200 {\"available\":1}");
+        assertThat(sendRaw("GET /items/pin HTTP/1.0")).contains(" 200 ", "{\"available\":1}");
+
+        inventory
+                .ask("\u00c3\u00a9", new Inventory.Restock("pin", 1))
+                .toCompletableFuture()
+                .join();
+        assertThat(sendRaw("POST /items/pin/restock?quantity=1 HTTP/1.0\r\nIdempotency-Key: \u00e9"))
+                .contains("{\"available\":2}");
+    }
+
+    @Test
+    @Tag("slow")
+    @SuppressWarnings("unchecked") // the proxy has no state
+    void aCommandThatOutlastsPekkosTimeoutHasAnUnknownOutcome() throws Exception {
+        Replica<Inventory> late = (Replica<Inventory>) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Replica.class},
+                (proxy, method, arguments) -> CompletableFuture.runAsync(
+                        () -> {
+                            throw new OutcomeUnknownException("No quorum.");
+                        },
+                        CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)));
+        ServerBinding server = Http.get(node.system())
+                .newServerAt("127.0.0.1", 0)
+                .withSettings(ServerSettings.create(ConfigFactory.parseString("pekko.http.server.request-timeout = 1s")
+                        .withFallback(node.system().settings().config())))
+                .bind(new ItemRoutes(late).route())
+                .toCompletableFuture()
+                .join();
+        URI uri = URI.create("http://127.0.0.1:" + server.localAddress().getPort() + "/items/a/restock?quantity=1");
+        HttpRequest request = HttpRequest.newBuilder(uri)
+                .header("Idempotency-Key", "late")
+                .POST(BodyPublishers.noBody())
+                .build();
+
+        assertThat(HTTP.send(request, BodyHandlers.discarding()).statusCode()).isEqualTo(504);
+    }
+
+    @Test
+    void takesItsAddressFromTheKeysOfTheGeneratedApiToo() {
+        Config config = NodeConfig.load(
+                "--node",
+                "n1",
+                "--data-dir",
+                "unused",
+                "-Dmurmuration.http.port=9000",
+                "-Dmurmuration.http.host=localhost");
+
+        assertThat(config.getInt("inventory.http.port")).isEqualTo(9000);
+        assertThat(config.getString("inventory.http.host")).isEqualTo("localhost");
+    }
+
+    @Test
     void theGeneratedApiChecksItsInputAndKeepsTheTimersCommandPrivate() throws Exception {
         String screws = "{\"item\":\"screw\",\"quantity\":%d,\"hold\":\"%s\"}";
 
@@ -129,6 +205,14 @@ final class ServiceTest {
 
     private static String post(String path, String key) throws Exception {
         return send("POST", path, key);
+    }
+
+    private static String sendRaw(String head) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), PORT)) {
+            socket.setSoTimeout((int) LONG.toMillis());
+            socket.getOutputStream().write((head + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     private static String postJson(String path, String json) throws Exception {
