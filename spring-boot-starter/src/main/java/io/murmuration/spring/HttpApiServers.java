@@ -42,7 +42,19 @@ public final class HttpApiServers implements SmartLifecycle {
 
     @Override
     public synchronized void start() {
-        apis.forEach((name, api) -> servers.computeIfAbsent(name, unbound -> api.bind()));
+        apis.forEach((name, api) -> servers.computeIfAbsent(name, unbound -> bind(name, api)));
+    }
+
+    private HttpServer bind(String name, HttpApi api) {
+        try {
+            return api.bind();
+        } catch (IllegalStateException failed) {
+            String others = apis.size() == 1
+                    ? "Spring's web server also uses the port 8080 by default."
+                    : "Each of the beans " + apis.keySet() + " needs its own port; set it with HttpApi#configured.";
+            throw new IllegalStateException(
+                    "The bean " + name + " cannot start. " + failed.getMessage() + " " + others, failed);
+        }
     }
 
     @Override

@@ -49,7 +49,9 @@ public final class MurmurationAutoConfiguration {
         // A servlet filter may need the node first. The container's class loader stops before the node does.
         ClassLoader previous = ClassUtils.overrideThreadContextClassLoader(context.getClassLoader());
         try {
-            return new NodeOwner(EnvironmentSettings.read(context.getEnvironment(), fixed), context);
+            NodeOwner owner = new NodeOwner(EnvironmentSettings.read(context.getEnvironment(), fixed), context);
+            context.addApplicationListener(new ShutdownOrder(context, owner));
+            return owner;
         } finally {
             ClassUtils.overrideThreadContextClassLoader(previous);
         }

@@ -7,9 +7,11 @@ import io.murmuration.bootstrap.NodeConfig;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.ExitCodeGenerator;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
@@ -19,28 +21,42 @@ import org.springframework.context.ApplicationEventPublisher;
  * server has drained, and all beans that use the node have been destroyed. A node could not be started again either, as
  * Spring expects of a {@code Lifecycle} in a cached test context.
  */
-final class NodeOwner implements DisposableBean {
+final class NodeOwner implements DisposableBean, ExitCodeGenerator {
     /** Longer than a graceful shutdown, which a fold that never returns can block. */
     private static final long STOP_SECONDS_MAX = 15;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeOwner.class);
 
     private final MurmurationNode node;
+    private final FailureExit exit = new FailureExit();
+    private final AtomicBoolean destroyed = new AtomicBoolean();
 
     NodeOwner(Config settings, ApplicationEventPublisher events) {
         // Pekko's hooks would run beside Spring's, and stop the node while the web server is still draining.
         Config withoutHooks = settings.withValue("pekko.jvm-shutdown-hooks", ConfigValueFactory.fromAnyRef(false));
-        node = MurmurationNode.start(
-                NodeConfig.from(withoutHooks),
-                reason -> AvailabilityChangeEvent.publish(events, reason, LivenessState.BROKEN));
+        node = MurmurationNode.start(NodeConfig.from(withoutHooks), reason -> {
+            exit.fail();
+            AvailabilityChangeEvent.publish(events, reason, LivenessState.BROKEN);
+        });
+        exit.watch(node.system().getWhenTerminated().toCompletableFuture());
     }
 
     MurmurationNode node() {
         return node;
     }
 
+    /** For {@code SpringApplication.exit}. */
+    @Override
+    public int getExitCode() {
+        return exit.hasFailed() ? MurmurationNode.FAILED : 0;
+    }
+
     @Override
     public void destroy() throws InterruptedException {
+        if (destroyed.getAndSet(true)) {
+            return;
+        }
+        exit.close();
         try {
             var unused = node.stop().toCompletableFuture().get(STOP_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException failure) {

@@ -11,6 +11,7 @@ import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.http.HttpApi;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.spring.sample.Counter;
@@ -27,12 +28,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.health.HealthEndpoint;
 import org.springframework.boot.actuate.health.Status;
@@ -45,6 +48,9 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
 /** Runs applications with a real node. {@code SpringBootIT} covers clusters, web servers and Spring Boot 4. */
@@ -111,6 +117,8 @@ final class StarterTest {
                     .isEqualTo(2L);
             assertThat(users.east().group()).isEqualTo("east");
             assertThat(users.west().group()).isEqualTo("west");
+            assertThat(users.bank().supports(Accounts.Total.class)).isTrue();
+            assertThat(users.bank().supports(Counter.Add.class)).isFalse();
             assertThat(users.bank().ask(new Accounts.Deposit("a", 3)))
                     .succeedsWithin(WAIT)
                     .isEqualTo(3L);
@@ -133,6 +141,63 @@ final class StarterTest {
         assertThat(directory).isEmptyDirectory();
     }
 
+    @Import(CounterApi.class)
+    static class TwoApis extends OneGroup {
+        @Bean
+        HttpApi second(MurmurationNode node, Replica<Counter> counter, Environment environment) {
+            return HttpApi.of(node.system(), counter)
+                    .command(Counter.Add.class)
+                    .configured(ConfigFactory.parseString(environment.getProperty("second", "")));
+        }
+    }
+
+    @MurmurationTest
+    static class Production extends TwoApis {
+        @Bean
+        @Order(Ordered.HIGHEST_PRECEDENCE)
+        NodeConfigOverrides production(Environment environment) {
+            return () -> ConfigFactory.parseMap(Map.of(
+                    "murmuration.data-dir", environment.getRequiredProperty("murmuration.data-dir"),
+                    "murmuration.members", List.of("test", "n2"),
+                    "murmuration.addresses.n2", environment.getRequiredProperty("murmuration.addresses.n1")));
+        }
+    }
+
+    @Test
+    void theTestNodeIgnoresTheApplicationsOverridesAndTheAddressesOfItsApis() throws Exception {
+        try (ConfigurableApplicationContext context = run(
+                Production.class,
+                "--murmuration.http.tokens-file=missing",
+                "--murmuration.http.tls.key=missing.pem",
+                "--second=port = " + ports.get(1) + ", tls.certificate = missing.pem")) {
+            HttpApiServers servers = context.getBean(HttpApiServers.class);
+
+            assertThat(add(servers.get("api").uri())).isEqualTo("\"1\"");
+            assertThat(add(servers.get("second").uri())).isEqualTo("\"2\"");
+            assertThat(servers.get("second").port()).isNotEqualTo(ports.get(1));
+            assertThat(node(context).system().settings().config().hasPath("murmuration.addresses.n2"))
+                    .isFalse();
+            assertThat(directory).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void twoApisOnOnePortAreRefusedWithTheRemedy() {
+        assertThatThrownBy(() -> run(TwoApis.class, "--murmuration.http.port=" + ports.get(1)))
+                .cause()
+                .hasMessageContainingAll("api", "second", "needs its own port");
+    }
+
+    @MurmurationTest
+    static class TestedOwnNode extends OwnNode {}
+
+    @Test
+    void aTestRefusesTheApplicationsOwnNodeBeforeItStarts() {
+        assertThatThrownBy(() -> run(TestedOwnNode.class)).hasMessageContaining("own MurmurationNode, the bean node");
+
+        assertThat(directory).isEmptyDirectory();
+    }
+
     @Test
     void theTestNodeAlsoIgnoresTheAddressesOfApplicationConf() {
         var settings = ConfigFactory.parseResources(MurmurationTest.class, "single-node.conf")
@@ -143,7 +208,7 @@ final class StarterTest {
     }
 
     @EnableAutoConfiguration
-    static class Ordered {
+    static class Layered {
         final List<String> destroyed = new CopyOnWriteArrayList<>();
         MurmurationNode node;
 
@@ -194,6 +259,46 @@ final class StarterTest {
             node(context).system().terminate();
 
             awaitBroken(context, "terminated unexpectedly");
+            assertThat(SpringApplication.exit(context)).isEqualTo(MurmurationNode.FAILED);
+        }
+    }
+
+    /** An application without a web server, whose node fails. */
+    static final class FailingProcess {
+        private FailingProcess() {}
+
+        public static void main(String[] arguments) {
+            node(new SpringApplicationBuilder(OneGroup.class)
+                            .web(WebApplicationType.NONE)
+                            .run(arguments))
+                    .system()
+                    .terminate();
+        }
+    }
+
+    @Test
+    void aFailureOfTheNodeThatLeavesNoThreadIsNotACleanExit() throws Exception {
+        Path log = directory.resolve("log");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        FailingProcess.class.getName(),
+                        "--murmuration.node=n1",
+                        "--murmuration.members=n1",
+                        "--murmuration.addresses.n1=127.0.0.1:" + ports.get(0),
+                        "--murmuration.data-dir=" + directory.resolve("data"),
+                        "--murmuration.bootstrap.management=false")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(process.onExit()).succeedsWithin(WAIT.multipliedBy(4));
+            assertThat(log).content().contains("terminated unexpectedly", "nothing else runs");
+            assertThat(process.exitValue()).isEqualTo(MurmurationNode.FAILED);
+        } finally {
+            process.destroyForcibly();
         }
     }
 
@@ -230,13 +335,62 @@ final class StarterTest {
 
     @Test
     void stopsAfterTheUsersOfAReplicaAndBeforeWhatItsGroupUses() {
-        ConfigurableApplicationContext context = run(Ordered.class);
-        Ordered beans = context.getBean(Ordered.class);
+        ConfigurableApplicationContext context = run(Layered.class);
+        Layered beans = context.getBean(Layered.class);
         beans.node = node(context);
 
         context.close();
 
         assertThat(beans.destroyed).containsExactly("user got 1", "database closed after the node: true");
+    }
+
+    record Handler(Replica<Counter> replica, MurmurationNode node, List<String> destroyed) implements DisposableBean {
+        @Override
+        public void destroy() {
+            destroyed.add("handler closed after the node: "
+                    + node.system().getWhenTerminated().toCompletableFuture().isDone());
+        }
+    }
+
+    @EnableAutoConfiguration
+    static class Circular {
+        final List<String> destroyed = new CopyOnWriteArrayList<>();
+
+        @Bean
+        Handler first(@Lazy Replica<Counter> counter, MurmurationNode node) {
+            return new Handler(counter, node, destroyed);
+        }
+
+        @Bean
+        Handler second(@Lazy Replica<Counter> counter, MurmurationNode node) {
+            return new Handler(counter, node, destroyed);
+        }
+
+        @Bean
+        Group<Counter> counter(List<Handler> handlers) {
+            return Group.of("counter", Counter.machine());
+        }
+
+        @Bean
+        DisposableBean user(Replica<Counter> counter) {
+            return () -> destroyed.add("user got "
+                    + counter.ask(new Counter.Add(1)).toCompletableFuture().join());
+        }
+    }
+
+    @Test
+    void stopsBeforeTheHandlersThatUseTheirOwnGroupsReplica() {
+        ConfigurableApplicationContext context = run(Circular.class);
+        List<String> destroyed = context.getBean(Circular.class).destroyed;
+        for (Handler handler : context.getBeansOfType(Handler.class).values()) {
+            assertThat(handler.replica().ready()).succeedsWithin(WAIT);
+        }
+
+        context.close();
+
+        assertThat(destroyed)
+                .containsExactly(
+                        "user got 1", "handler closed after the node: true", "handler closed after the node: true");
     }
 
     @Import(CounterApi.class)

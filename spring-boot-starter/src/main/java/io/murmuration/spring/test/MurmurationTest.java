@@ -12,7 +12,8 @@ import org.springframework.context.annotation.Import;
 /**
  * A {@link SpringBootTest} whose node is the only member of its groups, on a free loopback port and in a temporary
  * directory. It overrides the application's members, addresses, discovery, TLS and storage, and gives sharded services
- * one replica of each shard. Test classes that share a context share its state.
+ * one replica of each shard. Test classes that share a context share its state. An application that declares its own
+ * {@code MurmurationNode} is refused.
  *
  * <p>To set an attribute of {@code SpringBootTest}, add that annotation too.
  *
