@@ -66,6 +66,13 @@ final class RegressionSeedsTest {
                 .isPositive();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = 306762)
+    void aStopThatBeganDuringTheFaultsEndsBeforeTheLastCalls(long seed) {
+        assertThat(BuiltInMachine.MIXED.run(seed, cluster -> cluster).answered())
+                .isPositive();
+    }
+
     private static void recovers(SimulatedCluster<?> cluster) {
         assertThat(cluster.run(Registers::next).answered()).isPositive();
     }

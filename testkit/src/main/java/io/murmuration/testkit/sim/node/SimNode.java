@@ -577,6 +577,13 @@ public final class SimNode {
         lost = false;
     }
 
+    /**
+     * Whether a graceful stop of the group still waits for its leadership transfer, and will then close the Gateway.
+     */
+    public boolean isAboutToStop() {
+        return lifecycle != null && lifecycle.leaving();
+    }
+
     /** Whether the Gateway accepts requests. */
     public boolean serves() {
         return gateway != null && !gateway.closed();

@@ -65,7 +65,8 @@ final class RecoveryChecker {
     /** A replica with a corrupt journal stays down, and its gateway refuses every request. */
     private boolean allServe() {
         return group.nodes().stream()
-                .allMatch(node -> node.serves() || node.disk().damaged());
+                .allMatch(node ->
+                        (node.serves() && !node.isAboutToStop()) || node.disk().damaged());
     }
 
     private void demand() {
