@@ -14,7 +14,9 @@ public record Counter(long value) {
         return StateMachine.startingFrom(new Counter(0))
                 .on(Add.class, (counter, add, meta) -> {
                     long sum = counter.value() + add.amount();
-                    return Applied.of(new Counter(sum), sum);
+                    return add.amount() < 0 || sum < 0
+                            ? Applied.rejected(counter, "The amount is negative or too large.")
+                            : Applied.of(new Counter(sum), sum);
                 })
                 .covering(Change.class);
     }
