@@ -19,12 +19,6 @@ public interface ShardedService extends GroupClient {
     /** {@return the definition that the service was started with on this node} */
     ShardedGroup<?> definition();
 
-    @Override
-    default boolean supports(Class<?> type) {
-        return definition().machine().commands().contains(type)
-                || definition().machine().queries().contains(type);
-    }
-
     /**
      * Runs a query on every shard, with {@code murmuration.ask-timeout} as the timeout. <b>The replies are not one
      * snapshot.</b> Each is linearizable for its shard, but the shards answer at different times.

@@ -107,6 +107,12 @@ public final class RoutedService implements ShardedService {
     }
 
     @Override
+    public boolean supports(Class<?> type) {
+        return definition().machine().commands().contains(type)
+                || definition().machine().queries().contains(type);
+    }
+
+    @Override
     public ShardedGroup<?> definition() {
         return definition;
     }
