@@ -31,7 +31,7 @@ public final class JgroupsAdapter extends JvmAdapter {
     @Override
     public String settings() {
         return "TCP stack with the timings of tcp.xml; FileBasedLog with log_use_fsync=true (default false);"
-                + " max_log_size 64 MB; the benchmark's TCP front end; quorum reads with RaftHandle.getAsync";
+                + " max_log_size 64 MB; the benchmark's TCP front end; reads with RaftHandle.getAsync";
     }
 
     @Override
