@@ -10,7 +10,8 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * A consistent copy of a group's state, from which {@code murmuration restore} creates a new group. It holds the
- * encoded state in memory for as long as it is referenced. Thread-safe.
+ * encoded state in memory for as long as it is referenced. Entities on disk are read from there instead: begin to read
+ * them within five minutes, while the replica runs, and before its fourth later backup. Thread-safe.
  *
  * @see ReplicaAdmin#backup
  * @since 0.2.0

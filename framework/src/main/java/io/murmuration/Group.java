@@ -1,6 +1,7 @@
 package io.murmuration;
 
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,8 +123,9 @@ public record Group<S>(
     }
 
     void requireHandlers() {
+        boolean sendsCommands = EntityState.in(machine.initial()) != null;
         for (Class<?> effect : machine.options().effects()) {
-            if (!isHandled(effect)) {
+            if (!isHandled(effect) && !(sendsCommands && machine.commands().contains(effect))) {
                 throw new IllegalArgumentException("The group \"" + name + "\" cannot be started: the effect "
                         + effect.getSimpleName() + " has no handler. Add .handling(" + effect.getSimpleName()
                         + ".class, ...) to the group.");

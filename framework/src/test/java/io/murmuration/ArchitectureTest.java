@@ -77,6 +77,8 @@ final class ArchitectureTest {
             .definedBy(CODEC + ".cbor", ACTOR + ".cbor")
             .layer("codec")
             .definedBy(CODEC)
+            .layer("table")
+            .definedBy(ACTOR + ".table")
             .layer("driver")
             .definedBy(ACTOR + ".driver")
             .layer("format")
@@ -103,14 +105,16 @@ final class ArchitectureTest {
             .mayNotAccessAnyLayer()
             .whereLayer("cbor")
             .mayNotAccessAnyLayer()
+            .whereLayer("table")
+            .mayNotAccessAnyLayer()
             .whereLayer("codec")
             .mayOnlyAccessLayers("cbor")
             .whereLayer("messages")
-            .mayOnlyAccessLayers("dispatch")
+            .mayOnlyAccessLayers("dispatch", "table")
             .whereLayer("driver")
-            .mayOnlyAccessLayers("messages")
+            .mayOnlyAccessLayers("table", "messages")
             .whereLayer("format")
-            .mayOnlyAccessLayers("messages")
+            .mayOnlyAccessLayers("table", "messages")
             .whereLayer("transport")
             .mayOnlyAccessLayers("dispatch", "messages", "driver", "format")
             .whereLayer("status")
@@ -123,19 +127,28 @@ final class ArchitectureTest {
             .mayOnlyAccessLayers("dispatch", "messages", "status")
             .whereLayer("gateway")
             .mayOnlyAccessLayers(
-                    "dispatch", "cbor", "messages", "driver", "transport", "status", "watch", "wait", "metrics")
+                    "dispatch",
+                    "cbor",
+                    "table",
+                    "messages",
+                    "driver",
+                    "transport",
+                    "status",
+                    "watch",
+                    "wait",
+                    "metrics")
             .whereLayer("replica")
-            .mayOnlyAccessLayers("dispatch", "messages", "driver", "format", "transport", "metrics")
+            .mayOnlyAccessLayers("dispatch", "table", "messages", "driver", "format", "transport", "metrics")
             .whereLayer("group")
             .mayOnlyAccessLayers(
-                    "dispatch", "codec", "messages", "driver", "transport", "gateway", "replica", "metrics")
+                    "dispatch", "codec", "table", "messages", "driver", "transport", "gateway", "replica", "metrics")
             .whereLayer("released names")
             .mayNotBeAccessedByAnyLayer();
 
     @ArchTest
     static final ArchRule driversUseNeitherPekkoNorAClock = noClasses()
             .that()
-            .resideInAnyPackage(ACTOR + ".driver", ACTOR + ".wait")
+            .resideInAnyPackage(ACTOR + ".driver", ACTOR + ".table", ACTOR + ".wait")
             .should()
             .dependOnClassesThat(resideInAnyPackage("org.apache.pekko..", "scala..", "com.typesafe.."))
             .orShould()

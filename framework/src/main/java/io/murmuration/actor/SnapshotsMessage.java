@@ -1,6 +1,7 @@
 package io.murmuration.actor;
 
 import io.murmuration.BackupInfo;
+import io.murmuration.actor.table.TableExport;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
@@ -11,6 +12,7 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** The messages of a replica's Snapshots, and those that it sends to the replica's other actors. */
 public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, ReplicaRefs, Wire {
@@ -87,8 +89,13 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, Replica
      */
     record Export(long index, CompletableFuture<Exported> result) implements Waiter {}
 
-    /** A backup. */
-    record Exported(BackupInfo info, Blocks file) {}
+    /**
+     * A backup.
+     *
+     * @param file its bytes, or only its header if there is a {@code rest}
+     * @param rest a snapshot whose entities are read from the disk
+     */
+    record Exported(BackupInfo info, Blocks file, @Nullable TableExport rest) {}
 
     /**
      * The leader has offered Log a snapshot, which this node should pull.

@@ -12,6 +12,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.machine.Command;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
@@ -91,7 +92,7 @@ public final class StoredForms {
      */
     public static SnapshotHead snapshotHead(ByteBuffer beginning) {
         try {
-            SnapshotFormat.Head head = SnapshotFormat.head(new BinaryInput(beginning.duplicate()));
+            SnapshotFormat.Head head = SnapshotFormat.head(new BinaryInput(TableEnvelope.fromHead(beginning)));
             return new SnapshotHead(head.group(), head.last(), head.members());
         } catch (MalformedException | IllegalArgumentException e) {
             throw new CodecException(String.valueOf(e.getMessage()), e);

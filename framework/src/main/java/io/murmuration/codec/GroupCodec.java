@@ -26,6 +26,7 @@ import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Verification;
+import io.murmuration.machine.spi.EntityState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,6 +85,8 @@ public class GroupCodec implements Codec {
     private final long actionShape;
     private final TypeParts typeParts;
     private final StateTypes stateTypes;
+    private final HashedParts parts;
+    private final boolean entities;
     /** Encodes strings that Pekko's string serializer would alter. Null if no reply or state is a bare string. */
     private final @Nullable CborMapping escapedText;
 
@@ -108,6 +111,8 @@ public class GroupCodec implements Codec {
         replyShape = new ReplyShape(cbor, types).hash();
         actionShape = new ReplyShape(cbor, types, types.actions()).hash() ^ fingerprints.actionShape();
         typeParts = new TypeParts(cbor, walked.classes());
+        parts = new HashedParts(cbor.mapper(), cbor.aliases());
+        entities = types.hasEntities();
         escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
     }
 
@@ -128,6 +133,8 @@ public class GroupCodec implements Codec {
         actionShape = other.actionShape;
         typeParts = other.typeParts;
         stateTypes = other.stateTypes;
+        parts = other.parts;
+        entities = other.entities;
         escapedText = other.escapedText;
     }
 
@@ -150,7 +157,7 @@ public class GroupCodec implements Codec {
             TypeCheck check = new TypeCheck(group.name(), types, codec::copyUnchecked, cbor);
             check.run(walked);
             if (!InitialStates.isInUse(group.machine().initial())) {
-                check.initial(group.machine().initial());
+                check.initial(EntityState.withoutTable(group.machine().initial()));
                 codec.warnOfFailingSnapshots(group);
             }
             return codec;
@@ -224,7 +231,7 @@ public class GroupCodec implements Codec {
      */
     private void warnOfFailingSnapshots(Group<?> group) {
         try {
-            encodeState(group.machine().initial(), Long.MAX_VALUE);
+            encodeState(EntityState.withoutTable(group.machine().initial()), Long.MAX_VALUE);
         } catch (CodecException e) {
             LOG.warn(
                     "[{}] snapshots will fail, because the initial state cannot be stored ({})",
@@ -283,6 +290,9 @@ public class GroupCodec implements Codec {
 
     @Override
     public int featureLevel(Encoded command) {
+        if (entities) {
+            return FeatureLevel.PENDING_WORK;
+        }
         boolean tagged = command.serializer() == CborSerializer.IDENTIFIER
                 && command.manifest().endsWith(TAGGED);
         return tagged ? FeatureLevel.TAGGED_ENCODING : FeatureLevel.BASE;
@@ -327,9 +337,9 @@ public class GroupCodec implements Codec {
         if (command.serializer() != CborSerializer.IDENTIFIER) {
             return Set.of(typeOf(command.manifest()));
         }
-        Set<String> parts = Manifests.needed(typeOf(command.manifest()));
-        typeParts.collect(decode(command), parts);
-        return parts;
+        Set<String> needed = Manifests.needed(typeOf(command.manifest()));
+        typeParts.collect(decode(command), needed);
+        return needed;
     }
 
     @Override
@@ -471,7 +481,6 @@ public class GroupCodec implements Codec {
     @Override
     public byte[] hashState(Object state, BooleanSupplier cancelled) {
         ValueEncoder encoder = encoder(state, true);
-        HashedParts parts = new HashedParts(cbor.mapper(), cbor.aliases());
         try {
             if (encoder instanceof BoundEncoder own && !parts.mayHoldHashOrder(state.getClass())) {
                 return new Digest()

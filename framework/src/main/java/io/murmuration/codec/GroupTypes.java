@@ -9,6 +9,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.machine.spi.StateWrapper;
 import java.lang.reflect.Modifier;
@@ -62,6 +63,8 @@ final class GroupTypes {
     /** The commands and effects, which folds may schedule and emit. */
     private final Set<JavaType> actions = new LinkedHashSet<>();
 
+    private boolean entities;
+
     private GroupTypes(TypeFactory factory, SerializerBindings bindings) {
         this.factory = factory;
         this.bindings = bindings;
@@ -76,7 +79,8 @@ final class GroupTypes {
         GroupTypes types = asked(machine.commands(), machine.queries(), factory, bindings);
         machine.options().effects().forEach(types::addEffect);
         machine.spi().relayed().forEach(types::requireRelayable);
-        types.addInitial(machine.initial());
+        types.addInitial(EntityState.withoutTable(machine.initial()));
+        types.entities = EntityState.in(machine.initial()) != null;
         types.refuseAmbiguous();
         return types;
     }
@@ -116,6 +120,11 @@ final class GroupTypes {
         commands.stream().filter(Relayed.class::isAssignableFrom).forEach(each -> types.addCarrier(each, commands));
         queries.forEach(query -> types.addRequest(query, Query.class, "query"));
         return types;
+    }
+
+    /** Whether the state is a table of entities. */
+    boolean hasEntities() {
+        return entities;
     }
 
     Map<JavaType, String> exact() {

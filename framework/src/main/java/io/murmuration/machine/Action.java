@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A change to the group's timers or effects that a fold requests through {@link Applied}. It takes effect atomically
+ * A change to timers, effects or an entity that a fold requests through {@link Applied}. It takes effect atomically
  * with the fold's state. A key can be any text from feature level 5 on; below it, see {@link Keys}.
  *
  * @since 0.2.0
@@ -46,6 +46,19 @@ public sealed interface Action {
         /** Rejects null. */
         public Cancel {
             Keys.requireForAction(key);
+        }
+    }
+
+    /**
+     * Deletes the entity of the fold.
+     *
+     * @since 0.3.0
+     */
+    record Delete() implements Action {
+        /** {@return an empty text} */
+        @Override
+        public String key() {
+            return "";
         }
     }
 

@@ -158,6 +158,17 @@ public record Applied<S, R>(
     }
 
     /**
+     * Deletes the entity, in a machine of {@link Entities}. The state of this result is ignored. The entity's timers
+     * stay pending, so cancel them too.
+     *
+     * @return a copy of this result with the deletion
+     * @since 0.3.0
+     */
+    public Applied<S, R> delete() {
+        return with(new Action.Delete());
+    }
+
+    /**
      * Adds many actions at once. Use it instead of a loop, because each of the other methods copies the list.
      *
      * @param more the actions that follow those of this result

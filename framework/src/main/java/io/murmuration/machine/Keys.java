@@ -70,7 +70,7 @@ public final class Keys {
         }
     }
 
-    private static int unpairedSurrogate(String key) {
+    static int unpairedSurrogate(String key) {
         for (int at = 0; at < key.length(); ) {
             int point = key.codePointAt(at);
             if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {

@@ -177,6 +177,10 @@ public final class StateMachine<S> {
                     + ", which it does not declare. Let it implement Rejects<" + value + ">.");
         }
         for (Action action : result.actions()) {
+            if (action instanceof Action.Delete) {
+                throw new IllegalArgumentException("The fold for " + name(command) + " calls delete(), which needs a"
+                        + " machine of Entities. Return a state without the value instead.");
+            }
             if (action instanceof Action.Schedule timer && !folds.containsKey(typeOf(timer.command()))) {
                 throw new IllegalArgumentException(noFold(typeOf(timer.command())));
             }
@@ -352,7 +356,7 @@ public final class StateMachine<S> {
      * @since 0.1.0
      */
     public static final class Builder<S> {
-        private final S initial;
+        private S initial;
         private final Map<Class<?>, Fold<S, Object, Object>> folds = new LinkedHashMap<>();
         private final Map<Class<?>, BiFunction<S, Object, Object>> answers = new LinkedHashMap<>();
         private final Set<Class<?>> effects = new LinkedHashSet<>();
@@ -365,6 +369,11 @@ public final class StateMachine<S> {
 
         private Builder(S initial) {
             this.initial = initial;
+        }
+
+        Builder<S> startingAt(S state) {
+            initial = state;
+            return this;
         }
 
         /**

@@ -5,8 +5,11 @@ import io.murmuration.DeliverySettings;
 import io.murmuration.EffectHandler;
 import io.murmuration.Group;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntitySchema;
+import io.murmuration.machine.spi.EntityState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +99,27 @@ public final class ShardedGroup<S> {
             keys.put(type, command -> key.apply(commands.cast(command)));
         }
         return new ShardedGroup<>(Group.of(name, machine), commands, keys, settings, null);
+    }
+
+    /**
+     * Defines a service of entities. Its commands, and its queries of one entity, are routed by the entity's key.
+     *
+     * @param name the service's name, as for the other factory
+     * @param machine the machine that would also run as one group
+     * @param settings the number of shards, and of replicas of each
+     * @param <E> the type of an entity
+     * @return the definition
+     * @throws IllegalArgumentException if the name is invalid
+     * @since 0.3.0
+     */
+    public static <E> ShardedGroup<Entities<E>> of(
+            String name, StateMachine<Entities<E>> machine, ShardSettings settings) {
+        EntitySchema<?> schema =
+                Objects.requireNonNull(EntityState.in(machine.initial())).schema();
+        ShardedGroup<Entities<E>> service = of(name, machine, schema.commands(), schema.commandKey(), settings);
+        Map<Class<?>, Function<Object, String>> keys = new HashMap<>(service.keys);
+        keys.putAll(schema.queryKeys());
+        return new ShardedGroup<>(service.group, service.commands, keys, settings, null);
     }
 
     /**

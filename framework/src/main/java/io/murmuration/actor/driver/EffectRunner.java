@@ -14,6 +14,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import java.time.Instant;
 import java.util.Map;
@@ -156,6 +157,10 @@ public final class EffectRunner {
             if (each.getKey().isInstance(effect)) {
                 return (EffectHandler<Object>) each.getValue();
             }
+        }
+        if (effect instanceof Command<?> && EntityState.in(group.machine().initial()) != null) {
+            // A result is applied exactly once, and those of one key in order.
+            return (command, delivery) -> CompletableFuture.completedFuture(command);
         }
         throw new IllegalStateException(
                 "No handler is registered for " + effect.getClass().getName() + ".");

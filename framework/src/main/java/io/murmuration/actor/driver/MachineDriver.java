@@ -14,6 +14,8 @@ import io.murmuration.core.apply.Port;
 import io.murmuration.core.apply.Reader;
 import io.murmuration.core.apply.Told;
 import io.murmuration.core.apply.Watcher;
+import io.murmuration.core.apply.entities.Backing;
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.leader.LeaderCounts;
 import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.ClientRpc;
@@ -22,6 +24,7 @@ import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.table.TableFailed;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -88,13 +91,23 @@ public final class MachineDriver implements Port {
         }
     }
 
-    /** Handles one message. It throws if an entry cannot be folded or the state has diverged, never for a reader. */
+    /** Handles one message. It throws if an entry cannot be folded, the state has diverged or its table has failed. */
     public void receive(MachineMessage message) {
         perform(decide(message));
+        Backing disk = backing();
+        TableFailed failure = disk == null ? null : disk.failure();
+        if (failure != null) {
+            throw failure;
+        }
         if (core.hasHashRequests()) {
             perform(core.expireHashRequests(host.nanos()));
         }
         leading.step();
+    }
+
+    private @Nullable Backing backing() {
+        RowTable table = core.appliedState().table();
+        return table == null ? null : table.backing();
     }
 
     public StatusPart status() {
@@ -140,6 +153,10 @@ public final class MachineDriver implements Port {
             leading.stop();
             List<Effect> effects = core.restore(m.image());
             checkStoredValues();
+            Backing disk = backing();
+            if (disk != null) {
+                background.execute(disk::closeEarlier);
+            }
             return effects;
         } else if (message instanceof MachineMessage.Hashed m) {
             return core.hashed(m.result());

@@ -19,6 +19,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
 import java.time.Duration;
@@ -340,6 +341,9 @@ public final class ReplicaLifecycle {
         } else if (phase == Phase.RECOVERING || phase == Phase.ACTIVE) {
             String staysDown = RestartPolicy.staysDown(cause);
             String reason = staysDown == null ? what : what + " " + staysDown;
+            if (cause instanceof TableFailed table && table.kind() == TableFailed.Kind.CORRUPT) {
+                reason += discardState();
+            }
             actors().log().error("[{}] replica stops ({})", label(), reason);
             host.replicaFailed();
             run().staysDown = staysDown != null;
@@ -352,6 +356,16 @@ public final class ReplicaLifecycle {
             }
             stop(run().diverged ? StopReason.DIVERGENCE : StopReason.FAILURE, reason);
         }
+    }
+
+    /** Lets the next run take another member's state, if there is one. Returns a sentence about that. */
+    private String discardState() {
+        String node = host.settings().node();
+        if (run().members.everyone().allMatch(peer -> peer.node().equals(node))) {
+            return " No other member can replace it, so restore a backup if this persists.";
+        }
+        reseeds = true;
+        return " This replica discards its state and takes another member's.";
     }
 
     /**

@@ -4,6 +4,7 @@ import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.table.TableFailed;
 import java.io.ObjectStreamException;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +24,12 @@ final class RestartPolicy {
     /**
      * Describes a replica's failure.
      *
-     * @return a sentence, which does not name the actor if the application's fold failed
+     * @return a sentence, which does not name the actor if the application's fold or the table failed
      */
     static String words(String actor, Throwable cause) {
-        return cause instanceof FoldFailed ? String.valueOf(cause.getMessage()) : actor + " failed: " + cause;
+        return cause instanceof FoldFailed || cause instanceof TableFailed
+                ? String.valueOf(cause.getMessage())
+                : actor + " failed: " + cause;
     }
 
     /**

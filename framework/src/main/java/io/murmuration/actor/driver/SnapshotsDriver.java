@@ -3,20 +3,25 @@ package io.murmuration.actor.driver;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.table.TableExport;
+import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.Port;
 import io.murmuration.core.snapshot.Snapshots;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes messages and the results of slow work to {@link Snapshots}, and performs its effects. Not thread-safe. */
-public final class SnapshotsDriver implements Port {
+public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     /** The slow work. Each result comes back through a method of the driver, on its thread. */
     public interface Storage {
         /** Ends with {@link #encoded}, {@link #needsPause} or {@link #encodingFailed}. */
@@ -39,6 +44,10 @@ public final class SnapshotsDriver implements Port {
     private final ReplicaHost host;
     private final Storage storage;
     private final WakeTimer timer;
+    private @Nullable TableTransfers tables;
+
+    /** What is being saved, if the machine has entities. */
+    private @Nullable Blocks saving;
 
     public SnapshotsDriver(ReplicaId replica, Snapshots core, ReplicaHost host, Storage storage) {
         this.replica = replica;
@@ -46,6 +55,25 @@ public final class SnapshotsDriver implements Port {
         this.host = host;
         this.storage = storage;
         this.timer = new WakeTimer(host);
+    }
+
+    /** Must be called before the first message if the machine has entities. */
+    public void useTables(TableSnapshots snapshots, SerialJobs.Background background) {
+        tables = new TableTransfers(snapshots, core, this, host::nanos, background);
+    }
+
+    private TableTransfers tables() {
+        return Objects.requireNonNull(tables, "Only a machine of entities streams snapshots.");
+    }
+
+    /** Whether the entities of a loaded snapshot are on the disk, so that it is incomplete without {@link #export}. */
+    public boolean needsExport(Blocks snapshot) {
+        return tables != null && TableEnvelope.hasSource(snapshot);
+    }
+
+    /** Opens a loaded snapshot with its entities. The result is null if they have been deleted since. */
+    public void export(Blocks snapshot, Consumer<@Nullable TableExport> then) {
+        tables().export(snapshot, then);
     }
 
     /** Handles one message. An exception means that the whole replica must stop. */
@@ -72,6 +100,9 @@ public final class SnapshotsDriver implements Port {
         } else if (message instanceof SnapshotsMessage.Covered m) {
             return core.covered(m.index());
         } else if (message instanceof SnapshotsMessage.Installed m) {
+            if (tables != null) {
+                tables.installed();
+            }
             return core.installed(m.index());
         } else if (message instanceof SnapshotsMessage.Unneeded m) {
             return core.unneeded(m.index());
@@ -121,16 +152,25 @@ public final class SnapshotsDriver implements Port {
     }
 
     public void saved(long index) {
+        saving = null;
         perform(core.saved(index));
     }
 
     public void saveFailed(long index, String why) {
+        if (saving != null) {
+            tables().unsaved(saving);
+            saving = null;
+        }
         perform(core.saveFailed(index, why, host.nanos()));
     }
 
     /** The bytes are null if the snapshot cannot be read. */
     public void loaded(SnapshotId id, @Nullable Blocks bytes) {
-        perform(core.loaded(id, bytes, host.nanos()));
+        if (bytes != null && needsExport(bytes)) {
+            tables().serve(id, bytes);
+        } else {
+            perform(core.loaded(id, bytes, host.nanos()));
+        }
     }
 
     /** A snapshot could not be read for a backup. */
@@ -138,10 +178,14 @@ public final class SnapshotsDriver implements Port {
         perform(core.unreadable(id, host.nanos()));
     }
 
-    private void perform(List<Effect> effects) {
+    @Override
+    public void perform(List<Effect> effects) {
         for (Effect effect : effects) {
             host.beforeEffect(effect);
             effect.to(this);
+        }
+        if (tables != null) {
+            tables.follow();
         }
         timer.ensure(core.wakeAt());
     }
@@ -164,6 +208,7 @@ public final class SnapshotsDriver implements Port {
                         name(),
                         effect.last(),
                         effect.bytes().size());
+        saving = tables == null ? null : effect.bytes();
         storage.save(effect);
     }
 
@@ -175,6 +220,24 @@ public final class SnapshotsDriver implements Port {
     @Override
     public void deleteBelow(Effect.DeleteBelow effect) {
         storage.deleteBelow(effect);
+        if (tables != null) {
+            tables.deleteBelow(effect.index());
+        }
+    }
+
+    @Override
+    public void importChunk(Effect.Import effect) {
+        tables().write(effect);
+    }
+
+    @Override
+    public void finishImport(Effect.FinishImport effect) {
+        tables().finish();
+    }
+
+    @Override
+    public void exportChunk(Effect.Export effect) {
+        tables().read(effect);
     }
 
     @Override

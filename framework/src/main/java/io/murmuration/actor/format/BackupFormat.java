@@ -2,6 +2,7 @@ package io.murmuration.actor.format;
 
 import io.murmuration.BackupInfo;
 import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.table.TableExport;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and reads backup files:
@@ -42,22 +44,29 @@ public final class BackupFormat {
 
     /** Returns the content of a backup file, which shares the snapshot's blocks. */
     public static SnapshotsMessage.Exported write(String group, UUID id, Held held, Blocks snapshot, long millis) {
+        SnapshotsMessage.Exported header = header(group, id, held, null, millis);
+        Blocks.Builder file = new Blocks.Builder(Long.MAX_VALUE);
+        file.add(header.file());
+        file.add(snapshot);
+        return new SnapshotsMessage.Exported(header.info(), file.build(), null);
+    }
+
+    /** Returns the header of a backup file, and the snapshot that follows it. */
+    public static SnapshotsMessage.Exported header(
+            String group, UUID id, Held held, @Nullable TableExport snapshot, long millis) {
         byte[] name = group.getBytes(StandardCharsets.UTF_8);
         ByteBuffer start = ByteBuffer.allocate(PREFIX_BYTES + FIELD_BYTES + name.length + Integer.BYTES);
         start.putLong(MAGIC).putInt(VERSION).putInt(FIELD_BYTES + name.length);
         start.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
         start.putLong(held.id().index()).putLong(millis);
-        start.putLong(snapshot.size()).putInt((int) held.id().checksum()).put(name);
+        start.putLong(held.size()).putInt((int) held.id().checksum()).put(name);
         CRC32C checksum = new CRC32C();
         checksum.update(start.array(), 0, start.position());
         start.putInt((int) checksum.getValue());
 
-        Blocks.Builder file = new Blocks.Builder(Long.MAX_VALUE);
-        file.add(Blocks.of(start.array()));
-        file.add(snapshot);
-        BackupInfo info =
-                new BackupInfo(group, id.toString(), held.id().index(), Instant.ofEpochMilli(millis), file.size());
-        return new SnapshotsMessage.Exported(info, file.build());
+        BackupInfo info = new BackupInfo(
+                group, id.toString(), held.id().index(), Instant.ofEpochMilli(millis), start.capacity() + held.size());
+        return new SnapshotsMessage.Exported(info, Blocks.of(start.array()), snapshot);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
+import io.murmuration.core.model.table.TableEnvelope;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -134,10 +135,14 @@ public final class SnapshotFormat {
 
     private static int version(BinaryInput in) {
         int version = in.readVersion();
+        if (version == TableEnvelope.VERSION) {
+            throw new MalformedException("The snapshot holds entities, but this machine has another kind of state."
+                    + " A group cannot change from one to the other.");
+        }
         if (version < WITHOUT_CLOCK || version > WITH_PENDING_WORK) {
             throw new MalformedException("The snapshot has version " + version + ", which this build does not"
                     + " support; its newest is version "
-                    + WITH_PENDING_WORK
+                    + TableEnvelope.VERSION
                     + ". Another version of Murmuration wrote it; run the same version on all nodes.");
         }
         return version;

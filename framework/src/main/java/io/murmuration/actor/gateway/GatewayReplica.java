@@ -26,6 +26,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
@@ -55,6 +56,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
 
     private final ActorRef<GatewayMessage> gateway;
     private final StateMachine<S> machine;
+    private final boolean hasEntities;
     private final QueryEvaluator evaluator;
     private final GatewayHandle handle;
     private final WatchStreams<S> streams;
@@ -76,6 +78,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         this.gateway = handle.gateway();
         this.handle = handle;
         this.machine = machine;
+        this.hasEntities = EntityState.in(machine.initial()) != null;
         this.evaluator = new QueryEvaluator(group, machine);
         this.codec = codec;
         this.pages = new PendingPages(machine, codec);
@@ -157,7 +160,9 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
 
     @SuppressWarnings("unchecked") // the group's Machine actor holds states of this replica's state machine
     private <T> CompletionStage<T> read(BiFunction<S, Long, ? extends T> query, Duration timeout, boolean local) {
-        BiFunction<Object, Long, Object> untyped = (BiFunction<Object, Long, Object>) (BiFunction<?, Long, ?>) query;
+        BiFunction<S, Long, ?> typed =
+                hasEntities ? (state, index) -> query.apply(UnreadableTable.in(state, group), index) : query;
+        BiFunction<Object, Long, Object> untyped = (BiFunction<Object, Long, Object>) (BiFunction<?, Long, ?>) typed;
         return submitter.call(
                 timeout,
                 call -> new GatewayMessage.Read(untyped, local, call.askedAt(), call.deadline(), call.outcome()));
@@ -175,7 +180,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
 
     @Override
     public Source<Indexed<S>, NotUsed> watchStates() {
-        return streams.states();
+        return hasEntities ? Source.failed(UnreadableTable.refusal(group)) : streams.states();
     }
 
     @Override

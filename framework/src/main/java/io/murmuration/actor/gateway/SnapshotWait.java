@@ -49,7 +49,9 @@ final class SnapshotWait {
                 () -> new DeclinedException("The backup of group " + group + " did not finish within "
                         + timeout.toMillis() + " ms: no snapshot that includes index " + index
                         + " was stored and read back. Retry with a longer timeout."));
-        return result.thenApply(exported -> new InMemoryBackup(exported.info(), exported.file()));
+        return result.thenApply(exported -> exported.rest() == null
+                ? new InMemoryBackup(exported.info(), exported.file())
+                : new StreamedBackup(exported.info(), exported.file(), exported.rest()));
     }
 
     private void send(SnapshotsMessage.Waiter waiter, Supplier<MurmurationException> late) {

@@ -2,6 +2,7 @@ package io.murmuration.actor.group;
 
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.replica.ReplicaContext;
+import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.codec.InitialStates;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
@@ -60,16 +61,19 @@ record RecoveredState(
         return point.state() == StartingPoint.State.LOST;
     }
 
-    <S> Machine<S> machine(ReplicaContext context, StateMachine<S> machine, Codec codec) {
+    <S> Machine<S> machine(
+            ReplicaContext context, StateMachine<S> machine, Codec codec, @Nullable TableSnapshots tables) {
         MachineSettings settings = MachineSettings.DEFAULT
                 .withSnapshotBytes(context.settings().snapshotEveryBytes())
                 .withWatchBytes(context.settings().watchBytesMax());
         Blueprint<S> blueprint =
                 new Blueprint<>(context.group(), context.self(), machine, codec, settings).withId(context.id());
         Machine<S> core = switch (point.state()) {
-            case INITIAL ->
-                new Machine<>(
-                        blueprint, point.recovered().baseMembers(), InitialStates.unshared(machine.initial(), codec));
+            case INITIAL -> {
+                S initial = InitialStates.unshared(machine.initial(), codec);
+                yield new Machine<>(
+                        blueprint, point.recovered().baseMembers(), tables == null ? initial : tables.initial(initial));
+            }
             case SNAPSHOT -> Machine.restored(blueprint, (Image<?>) Objects.requireNonNull(image));
             case LOST -> Machine.withoutState(blueprint);
         };

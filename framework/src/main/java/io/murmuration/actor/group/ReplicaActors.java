@@ -21,16 +21,19 @@ import io.murmuration.actor.replica.ElectionActor;
 import io.murmuration.actor.replica.LogActor;
 import io.murmuration.actor.replica.MachineActor;
 import io.murmuration.actor.replica.NodeMemoryBudget;
+import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.replica.ReplicaContext;
 import io.murmuration.actor.replica.SnapshotCoder;
 import io.murmuration.actor.replica.SnapshotsActor;
 import io.murmuration.actor.replica.StoreActor;
+import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,6 +60,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
     private final List<ActorRef<?>> living = new ArrayList<>();
     private @Nullable ReplicaContext replica;
     private @Nullable ActorRef<SnapshotsMessage> snapshots;
+    private @Nullable TableSnapshots tables;
     private @Nullable ReplicaRefs refs;
 
     /** Held only until the actors start, because it holds the recovered entries and state. */
@@ -128,6 +132,11 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 context.codec(),
                 context.group().machine().options(),
                 RecoveredState.succession(replica, context.group().machine(), context.codec(), founded));
+        Object initial = context.group().machine().initial();
+        if (EntityState.in(initial) != null) {
+            coder = coder.withTables(replica, initial, context.codec(), NodeTables.of(actor.getSystem()));
+            tables = coder.tables();
+        }
         snapshots = watch(SnapshotsActor.spawn(actor, "snapshots-behind", replica, coder));
         snapshots.tell(
                 lifecycle.reseeds()
@@ -165,12 +174,13 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
         Recovered journal = state.point().recovered();
         // Only the log gets the entries, so that it can free them.
         ReplicaContext lean = Objects.requireNonNull(replica).with(journal.withoutEntries());
-        Machine<?> core = state.machine(lean, context.group().machine(), context.codec());
+        Machine<?> core = state.machine(lean, context.group().machine(), context.codec(), tables);
         MachineActivity activity = new MachineActivity(System::nanoTime);
         ActorRef<MachineMessage> machine = spawn(
                 activity.of(MachineActor.create(lean, core, effectRunner()), core),
                 "machine-behind",
-                DispatcherSelector.fromConfig(MachineActor.DISPATCHER));
+                DispatcherSelector.fromConfig(
+                        tables != null && tables.isOnDisk() ? NodeTables.FOLD_DISPATCHER : MachineActor.DISPATCHER));
         DispatcherSelector same = DispatcherSelector.sameAsParent();
         ActorRef<LogMessage> log = spawn(
                 LogActor.create(

@@ -3,13 +3,20 @@ package io.murmuration.actor.group;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.driver.Erasure;
+import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.replica.StoreActor;
 import io.murmuration.core.model.StoreRecord;
+import java.util.concurrent.Callable;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.Status;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.dispatch.Futures;
+import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
@@ -20,6 +27,7 @@ import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
+import scala.concurrent.ExecutionContext;
 
 /** Erases a replica whose store is not running, as {@link Erasure} decides. */
 final class ReplicaEraser {
@@ -89,7 +97,9 @@ final class ReplicaEraser {
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .match(DeleteSnapshotsSuccess.class, done -> deleteMessages(deleteUpTo))
+                    .match(DeleteSnapshotsSuccess.class, done -> deleteTable())
+                    .match(Done.class, done -> deleteMessages(deleteUpTo))
+                    .match(Status.Failure.class, failed -> end(failed.cause()))
                     .match(DeleteMessagesSuccess.class, done -> end(null))
                     .match(DeleteSnapshotsFailure.class, failed -> end(failed.cause()))
                     .match(DeleteMessagesFailure.class, failed -> end(failed.cause()))
@@ -111,6 +121,17 @@ final class ReplicaEraser {
         private void delete(long sequenceNr) {
             deleteUpTo = sequenceNr;
             deleteSnapshots(SnapshotSelectionCriteria.latest());
+        }
+
+        /** Runs for every group, because the caller may not know which kind of machine it had. */
+        private void deleteTable() {
+            ActorSystem system = getContext().getSystem();
+            ExecutionContext threads = system.dispatchers().lookup(NodeTables.IO_DISPATCHER);
+            Callable<Done> deletion = () -> {
+                NodeTables.of(Adapter.toTyped(system)).erase(group, settings);
+                return Done.done();
+            };
+            Patterns.pipe(Futures.future(deletion, threads), threads).to(getSelf());
         }
 
         @Override

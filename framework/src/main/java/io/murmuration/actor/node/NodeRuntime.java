@@ -29,11 +29,13 @@ import io.murmuration.actor.metrics.CallObservers;
 import io.murmuration.actor.metrics.GroupProbe;
 import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.replica.NodeMemoryBudget;
+import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.codec.GroupCodec;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.pekko.PekkoInternals;
 import io.murmuration.persistence.pekko.PekkoVersion;
 import java.lang.ref.WeakReference;
@@ -181,6 +183,7 @@ public final class NodeRuntime {
         NodeMemoryBudget.of(system);
         BusyGroups.of(system);
         NodeWaitBudget.of(system);
+        NodeTables.of(system);
         StateMachine<?> machine = group.machine().spi().origin();
         Codec known = codecOf(machine);
         if (known != null) {
@@ -225,6 +228,9 @@ public final class NodeRuntime {
 
     private <S> Replica<S> start(
             Group<S> group, GroupSettings settings, Codec codec, StartMode mode, Map<String, Replica<?>> running) {
+        if (EntityState.in(group.machine().initial()) != null) {
+            NodeTables.of(system).requireUsable(group.name(), settings);
+        }
         DeletionProgress deletion = new DeletionProgress();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         // Runs on the GroupActor's thread, so that the stop cannot hit a later start of the same name.

@@ -4,6 +4,7 @@ import io.murmuration.GroupSettings;
 import io.murmuration.actor.SnapshotsMessage.Paused;
 import io.murmuration.actor.format.MalformedException;
 import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.MachineVersions;
@@ -15,12 +16,16 @@ import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.Verification;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
+import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.machine.MachineOptions;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,21 +38,29 @@ import org.slf4j.LoggerFactory;
  * @param bytesMax the maximum size of a snapshot
  * @param immutable whether an image can be encoded while folding continues
  * @param succeed derives the first image of a restored or recovered group from its predecessor's, which may be null
+ * @param tables adds the entities to the snapshots; null if the machine has none
  */
 public record SnapshotCoder(
         Function<Object, Snapshot> encode,
         Function<Snapshot, Object> decode,
         long bytesMax,
         Predicate<Object> immutable,
-        BiFunction<SuccessorSnapshot, @Nullable Image<?>, Image<?>> succeed) {
+        BiFunction<SuccessorSnapshot, @Nullable Image<?>, Image<?>> succeed,
+        @Nullable TableSnapshots tables) {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCoder.class);
 
     /** Creates a coder for images that are always immutable, of a group that was bootstrapped empty. */
     SnapshotCoder(Function<Object, Snapshot> encode, Function<Snapshot, Object> decode, long bytesMax) {
-        this(encode, decode, bytesMax, image -> true, (snapshot, previous) -> {
-            throw new MalformedException("The group has no predecessor.");
-        });
+        this(
+                encode,
+                decode,
+                bytesMax,
+                image -> true,
+                (snapshot, previous) -> {
+                    throw new MalformedException("The group has no predecessor.");
+                },
+                null);
     }
 
     /**
@@ -71,7 +84,42 @@ public record SnapshotCoder(
                 },
                 replica.settings().snapshotBytesMax(),
                 image -> codec.isImmutable(((Image<?>) image).state()),
-                succeed);
+                succeed,
+                null);
+    }
+
+    /** Returns the coder for one run of a replica whose machine has entities. */
+    public SnapshotCoder withTables(ReplicaContext replica, Object initial, Codec codec, NodeTables node) {
+        TableSnapshots.Heads heads = new TableSnapshots.Heads() {
+            @Override
+            public Blocks encode(Image<?> withoutTable) {
+                return toBytes(withoutTable).bytes();
+            }
+
+            @Override
+            public Image<?> decode(Blocks head, UnaryOperator<Image<?>> complete) {
+                Function<Snapshot, Object> completing = stored -> complete.apply((Image<?>) decode.apply(stored));
+                return (Image<?>) new SnapshotCoder(encode, completing, bytesMax, immutable, succeed, null)
+                        .fromBytes(replica.id(), head)
+                        .image();
+            }
+        };
+        LongConsumer progress = rows -> LOG.info(
+                "[{}/{} snapshots] loads entities count={}",
+                replica.group(),
+                replica.self().node(),
+                rows);
+        TableSnapshots snapshots = new TableSnapshots(
+                new TableSnapshots.Settings(initial, codec, node.changes(), bytesMax, progress),
+                heads,
+                node.filesOf(replica.group(), replica.settings()));
+        return new SnapshotCoder(encode, decode, bytesMax, immutable, succeed, snapshots);
+    }
+
+    SnapshotSettings.Table table() {
+        return tables == null
+                ? SnapshotSettings.Table.NONE
+                : tables.isOnDisk() ? SnapshotSettings.Table.DISK : SnapshotSettings.Table.HEAP;
     }
 
     private static Snapshot verified(Image<?> image, ReplicaContext replica, Codec codec) {
@@ -98,7 +146,7 @@ public record SnapshotCoder(
 
     /**
      * Wraps background work that decodes a snapshot. If this node's state machine is too old for it, the continuation
-     * throws and so stops the replica, because no other snapshot would help.
+     * throws and so stops the replica, because no other snapshot would help. The same holds for a full disk.
      */
     static Supplier<Runnable> stoppingIfTooOld(Supplier<Runnable> decoding) {
         return () -> {
@@ -106,6 +154,13 @@ public record SnapshotCoder(
                 return decoding.get();
             } catch (FoldFailed failure) {
                 if (!failure.machineTooOld()) {
+                    throw failure;
+                }
+                return () -> {
+                    throw failure;
+                };
+            } catch (TableFailed failure) {
+                if (failure.kind() == TableFailed.Kind.CORRUPT) {
                     throw failure;
                 }
                 return () -> {
@@ -127,8 +182,10 @@ public record SnapshotCoder(
     }
 
     Bytes toBytes(Object image) {
-        Snapshot snapshot = encode.apply(image instanceof Paused paused ? paused.image() : image);
-        Blocks bytes = SnapshotFormat.toBlocks(snapshot, bytesMax);
+        Object plain = image instanceof Paused paused ? paused.image() : image;
+        Blocks bytes = tables != null
+                ? tables.encode((Image<?>) plain)
+                : SnapshotFormat.toBlocks(encode.apply(plain), bytesMax);
         return new Bytes(bytes, bytes.checksum());
     }
 
@@ -143,6 +200,10 @@ public record SnapshotCoder(
 
     /** Decodes a snapshot. Rejects one of another group, so that it is never installed. */
     Content fromBytes(UUID group, Blocks bytes) {
+        if (tables != null) {
+            Image<?> image = tables.decode(bytes);
+            return new Content(image.last(), image.members(), image);
+        }
         SuccessorSnapshot successor = SnapshotFormat.successor(bytes);
         if (successor != null) {
             if (!successor.start().isStartOf(group)) {

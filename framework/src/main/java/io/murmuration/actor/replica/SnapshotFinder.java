@@ -8,6 +8,7 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.table.TableEnvelope;
 import java.util.function.Consumer;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,8 @@ final class SnapshotFinder {
         if (last.index() != index) {
             throw new MalformedException("It ends at " + last + ", but is stored under index " + index + ".");
         }
-        Held held = new Held(new SnapshotId(context.self(), index, bytes.checksum()), last, bytes.size());
+        long size = coder.tables() == null ? bytes.size() : TableEnvelope.transferBytes(bytes);
+        Held held = new Held(new SnapshotId(context.self(), index, bytes.checksum()), last, size);
         return new SnapshotsMessage.Newest(held, content.members(), content.image());
     }
 }

@@ -31,12 +31,17 @@ final class SnapshotWaiters {
     private final ReplicaContext context;
     private final SnapshotsDriver driver;
     private final BiConsumer<SnapshotId, Consumer<@Nullable Blocks>> loader;
+    private final BackupLeases leases;
     private final List<Waiter> waiting = new ArrayList<>();
     private boolean loading;
 
     /** The loader answers later, on the actor's thread, with null if the snapshot is missing or corrupt. */
     SnapshotWaiters(
-            ReplicaContext context, SnapshotsDriver driver, BiConsumer<SnapshotId, Consumer<@Nullable Blocks>> loader) {
+            ReplicaContext context,
+            SnapshotsDriver driver,
+            BiConsumer<SnapshotId, Consumer<@Nullable Blocks>> loader,
+            BackupLeases leases) {
+        this.leases = leases;
         this.context = context;
         this.driver = driver;
         this.loader = loader;
@@ -91,15 +96,29 @@ final class SnapshotWaiters {
     }
 
     private void loaded(Held held, @Nullable Blocks bytes) {
+        String group = context.group();
+        long millis = System.currentTimeMillis();
+        if (bytes == null || !driver.needsExport(bytes)) {
+            answer(held, bytes == null ? null : BackupFormat.write(group, context.id(), held, bytes, millis));
+            return;
+        }
+        driver.export(
+                bytes,
+                export -> answer(
+                        held,
+                        export == null
+                                ? null
+                                : BackupFormat.header(group, context.id(), held, leases.add(export), millis)));
+    }
+
+    private void answer(Held held, SnapshotsMessage.@Nullable Exported backup) {
         loading = false;
         long index = held.id().index();
         List<Export> exports = waiting.stream()
                 .filter(each -> each instanceof Export && each.index() <= index)
                 .map(Export.class::cast)
                 .toList();
-        if (bytes != null) {
-            SnapshotsMessage.Exported backup =
-                    BackupFormat.write(context.group(), context.id(), held, bytes, System.currentTimeMillis());
+        if (backup != null) {
             exports.forEach(each -> each.result().complete(backup));
         } else if (held.equals(driver.newest())) {
             // Otherwise a newer snapshot has replaced it, and is loaded next.

@@ -9,18 +9,21 @@ import io.murmuration.actor.dispatch.FatalErrorGuard;
 import io.murmuration.actor.driver.SnapshotsDriver;
 import io.murmuration.actor.replica.SnapshotCoder.Bytes;
 import io.murmuration.actor.replica.SnapshotCoder.Content;
+import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.actor.transport.ChunkSize;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.core.snapshot.Snapshots;
 import io.murmuration.core.snapshot.SnapshotsView;
 import io.murmuration.pekko.PluginClientActor;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -77,7 +80,7 @@ public final class SnapshotsActor {
             ActorContext<GroupMessage> parent, String name, ReplicaContext replica, SnapshotCoder coder) {
         int chunk = ChunkSize.of(parent.getSystem().settings().config(), replica.group());
         SnapshotSettings settings =
-                new SnapshotSettings(chunk, replica.settings().electionTimeout(), coder.bytesMax());
+                new SnapshotSettings(chunk, replica.settings().electionTimeout(), coder.bytesMax(), coder.table());
         SnapshotsActor actor = new SnapshotsActor(replica, coder, settings, parent.getSelf());
         Props props = Props.create(Persistent.class, actor::started)
                 .withDispatcher(replica.settings().dispatcher());
@@ -107,9 +110,12 @@ public final class SnapshotsActor {
 
     /** An inner class, because its superclass reads the plugin ids in its constructor. */
     private final class Persistent extends PluginClientActor implements SnapshotsDriver.Storage {
-        private final BackgroundTasks background = new BackgroundTasks(
-                getContext().getSystem().dispatchers().lookup(DISPATCHER),
-                action -> getSelf().tell(new Completion(action), getSelf()));
+        private final Executor threads = getContext()
+                .getSystem()
+                .dispatchers()
+                .lookup(coder.table() == SnapshotSettings.Table.DISK ? NodeTables.IO_DISPATCHER : DISPATCHER);
+        private final BackgroundTasks background =
+                new BackgroundTasks(threads, action -> getSelf().tell(new Completion(action), getSelf()));
         private final SnapshotLoads loads = new SnapshotLoads(this::load);
         private final FatalErrorGuard.Guard errorGuard = new FatalErrorGuard.Guard();
         private boolean loadRequested;
@@ -223,8 +229,29 @@ public final class SnapshotsActor {
                                         SnapshotsMessage.Wake.class, new SnapshotsMessage.Wake(), delay));
                 driver = new SnapshotsDriver(
                         context.replica(), new Snapshots(context.self(), settings, newest), host, this);
-                waiters = new SnapshotWaiters(context, driver, this::read);
+                TableSnapshots tables = coder.tables();
+                if (tables != null) {
+                    driver.useTables(
+                            tables,
+                            job -> background.run(job::run, why -> () -> {
+                                throw new IllegalStateException(why);
+                            }));
+                }
+                waiters = new SnapshotWaiters(
+                        context,
+                        driver,
+                        this::read,
+                        new BackupLeases(getContext().getSystem().scheduler(), threads));
             }
+        }
+
+        @Override
+        public void postStop() throws Exception {
+            TableSnapshots tables = coder.tables();
+            if (tables != null) {
+                threads.execute(tables::close);
+            }
+            super.postStop();
         }
 
         private void loadNewest(ActorRef<? super SnapshotsMessage.Stored> replyTo) {
@@ -377,8 +404,8 @@ public final class SnapshotsActor {
                 if (waiters != null) {
                     errorGuard.run(waiters::serve);
                 }
-            } catch (FoldFailed tooOld) {
-                fail(String.valueOf(tooOld.getMessage()), tooOld);
+            } catch (FoldFailed | TableFailed explained) {
+                fail(String.valueOf(explained.getMessage()), explained);
             } catch (RuntimeException e) {
                 fail("The snapshot actor of " + persistenceId() + " failed.", e);
             }

@@ -1,5 +1,6 @@
 package io.murmuration.codec.cbor;
 
+import io.murmuration.machine.spi.EntityState;
 import java.io.File;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -63,6 +64,7 @@ public final class Mutability {
             OptionalInt.class,
             OptionalLong.class,
             OptionalDouble.class,
+            EntityState.class,
             org.apache.pekko.util.ByteString.class);
 
     /**

@@ -2,6 +2,7 @@ package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.OutcomeChain.Kind;
 import io.murmuration.core.apply.ReplyEncoder.CommandResult;
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -18,6 +19,7 @@ import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
@@ -83,7 +85,7 @@ public final class AppliedState<S> {
         this.history = new WatchHistory(codec, groupId, blueprint.settings().watchBytes());
         this.replies = new ReplyEncoder(machine, codec, chain);
         this.standalone = blueprint.isAlone();
-        this.state = initial;
+        this.state = RowTable.encoding(initial, codec);
         this.members = base;
         this.sessions = new Sessions(bounds);
     }
@@ -92,7 +94,7 @@ public final class AppliedState<S> {
     public void restore(Image<?> image) {
         MachineVersions.requireImplemented(
                 group, image.last().index(), machine.options(), image.managed().version());
-        state = stateOf(image);
+        state = RowTable.encoding(stateOf(image), codec);
         applied = image.last();
         time = image.time();
         members = image.members();
@@ -112,6 +114,19 @@ public final class AppliedState<S> {
     @SuppressWarnings("unchecked") // it was decoded from a state of this group
     public void replaceState(Object equal) {
         state = (S) equal;
+    }
+
+    /** The application's entities, or null if it has another kind of state. */
+    public @Nullable RowTable table() {
+        return RowTable.of(state);
+    }
+
+    /** Frees the changes to entities that a snapshot has written to the disk. */
+    void trimTable() {
+        RowTable table = table();
+        if (table != null) {
+            state = table.trimmed().placedIn(state);
+        }
     }
 
     public Image<S> image() {
@@ -204,6 +219,7 @@ public final class AppliedState<S> {
      *
      * @param answers collects the replies, or null if another node sends them
      * @throws FoldFailed if the entry cannot be applied
+     * @throws TableFailed if its entity cannot be read from the disk
      */
     public void fold(Entry entry, @Nullable ReplyBatcher answers) {
         LogTime now = time.at(entry.timeMillis());
@@ -417,6 +433,8 @@ public final class AppliedState<S> {
             return new Folded<>(encoded, command, meta, result, ManagedTables.prepare(result.actions(), codec, chain));
         } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
             throw fatal; // ends the process
+        } catch (TableFailed disk) {
+            throw disk; // says nothing about the command, so a dry run must not reject it
         } catch (Throwable thrown) { // includes the checked exceptions of Kotlin, Scala and Lombok, and other Errors
             throw FoldFailed.threw(group, meta.index(), command.getClass().getName(), thrown);
         }

@@ -1,16 +1,28 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.entities.EntityHash;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.MachineRpc.HashReport.Stage;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The background work of hashing a captured state.
  *
  * @param paused whether folding is paused until the job ends or is cancelled
+ * @param entities the image's entities, which the job closes; null if it has none
  */
-public record HashJob(Image<?> image, boolean paused, Codec codec) {
+public record HashJob(
+        Image<?> image,
+        boolean paused,
+        Codec codec,
+        @Nullable EntityHash entities) {
     private static final int REASON_CHARS_MAX = 1_000;
+
+    /** Creates the job for a state without entities. */
+    public HashJob(Image<?> image, boolean paused, Codec codec) {
+        this(image, paused, codec, null);
+    }
 
     /**
      * How a job ended.
@@ -26,10 +38,10 @@ public record HashJob(Image<?> image, boolean paused, Codec codec) {
      * @param cancelled polled often; once it is true, the job ends early and its result is meaningless
      */
     public Result run(BooleanSupplier cancelled) {
-        try {
+        try (entities) {
             // Later folds may have modified a mutable state, so it is never read without a pause.
             return paused || codec.isImmutable(image.state())
-                    ? new Result(Stage.HASHED, StateHash.of(image, codec, cancelled))
+                    ? new Result(Stage.HASHED, StateHash.of(image, entities, codec, cancelled))
                     : new Result(Stage.MUTABLE, "");
         } catch (Throwable thrown) {
             String why =

@@ -48,6 +48,11 @@ public record Image<S>(
         this(last, members, time, shape, chain, sessions, state, ManagedState.EMPTY);
     }
 
+    /** Returns a copy with another application state. */
+    public <T> Image<T> withState(T other) {
+        return new Image<>(last, members, time, shape, chain, sessions, other, managed);
+    }
+
     /**
      * Encodes the image for storage and transfer. May be slow, and may run on any thread.
      *

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -10,6 +11,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.StateMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -261,7 +263,8 @@ public final class Machine<S> {
      */
     public List<Effect> snapshotEnded(long index, boolean stored) {
         trigger.ended(index, stored);
-        return takeIfDue(new ArrayList<>(snapshotEncoded(index)));
+        appliedState.trimTable();
+        return takeIfDue(resume(new ArrayList<>(snapshotEncoded(index))));
     }
 
     /**
@@ -345,7 +348,25 @@ public final class Machine<S> {
     }
 
     private boolean mustWait() {
-        return pausedAt != NOT_PAUSED || captures.pause() || waitsForCopy();
+        return pausedAt != NOT_PAUSED || captures.pause() || waitsForCopy() || waitsForTable();
+    }
+
+    /** Bounds the changes in the heap. Only the end of a snapshot resumes folding, so one must be running. */
+    private boolean waitsForTable() {
+        RowTable table = trigger.isRunning() ? appliedState.table() : null;
+        return table != null && table.isFull();
+    }
+
+    /** Requests a snapshot if the table needs one, and returns whether the slice must end. */
+    private boolean checkTable() {
+        RowTable table = appliedState.table();
+        if (table == null || !table.isSnapshotDue()) {
+            return false;
+        }
+        if (!trigger.isRunning()) {
+            trigger.want();
+        }
+        return table.isFull();
     }
 
     /**
@@ -361,9 +382,9 @@ public final class Machine<S> {
         return resume(new ArrayList<>(0));
     }
 
-    /** {@return whether folding waits for a snapshot or a hash of a mutable state, or for a copy of the state} */
+    /** {@return whether folding waits for a snapshot, for a hash of a mutable state, or for a copy of the state} */
     public boolean isPaused() {
-        return pausedAt != NOT_PAUSED || captures.pause() || copying;
+        return pausedAt != NOT_PAUSED || captures.pause() || copying || waitsForTable();
     }
 
     /**
@@ -499,7 +520,7 @@ public final class Machine<S> {
             }
             try {
                 appliedState.fold(next.entry(), next.answering() ? answers : null);
-            } catch (FoldFailed failure) {
+            } catch (FoldFailed | TableFailed failure) {
                 return failure;
             }
             backlog.remove();
@@ -511,7 +532,7 @@ public final class Machine<S> {
                 }
             }
             captures.applied(notices);
-            if (watches.mustNotify() || captures.pause()) {
+            if (checkTable() || watches.mustNotify() || captures.pause()) {
                 return null;
             }
         }

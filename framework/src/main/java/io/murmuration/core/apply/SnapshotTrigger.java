@@ -21,6 +21,10 @@ final class SnapshotTrigger {
         bytes += size;
     }
 
+    boolean isRunning() {
+        return running != NONE;
+    }
+
     /** Requests a snapshot at the last applied index. */
     void want() {
         wanted = true;

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.entities.EntityHash;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.MachineRpc.HashReport;
 import io.murmuration.core.model.MachineRpc.HashReport.Stage;
@@ -38,6 +39,10 @@ final class StateCaptures {
         @Nullable
         Image<?> image;
 
+        /** The entities of that state, which keep their files on the disk until they are closed. */
+        @Nullable
+        EntityHash entities;
+
         Capture(String requester, HashWanted wanted) {
             this.requester = requester;
             this.wanted = wanted;
@@ -45,6 +50,13 @@ final class StateCaptures {
 
         long leaseNanos() {
             return wanted.leaseMillis() * 1_000_000;
+        }
+
+        void releaseEntities() {
+            if (entities != null) {
+                entities.close();
+                entities = null;
+            }
         }
 
         boolean isInJob() {
@@ -71,7 +83,10 @@ final class StateCaptures {
     void wanted(String requester, HashWanted wanted, boolean hasState, long now, List<Effect> out) {
         Capture capture = captures.get(wanted.comparison());
         if (capture == null || wanted.attempt() > capture.wanted.attempt()) {
-            captures.remove(wanted.comparison());
+            Capture replaced = captures.remove(wanted.comparison());
+            if (replaced != null) {
+                replaced.releaseEntities();
+            }
             capture = new Capture(requester, wanted);
             if (wanted.leaseMillis() > 0 && captures.size() >= CAPTURES_MAX) {
                 capture.stage = Stage.FAILED;
@@ -125,6 +140,9 @@ final class StateCaptures {
             // After a slow fold or a GC pause, the repeated request may still be in the mailbox.
             capture.leaseLeftNanos -= Math.min(now - capture.checkedAt, capture.leaseNanos() / 4);
             capture.checkedAt = now;
+            if (capture.leaseLeftNanos <= 0) {
+                capture.releaseEntities();
+            }
         }
         if (captures.values().removeIf(capture -> capture.leaseLeftNanos <= 0)) {
             schedule(out);
@@ -140,6 +158,7 @@ final class StateCaptures {
         if (applied == capture.wanted.index()) {
             capture.stage = Stage.HASHING;
             capture.image = appliedState.image();
+            capture.entities = EntityHash.capture(appliedState.state());
         } else {
             capture.stage = Stage.PASSED;
         }
@@ -158,7 +177,8 @@ final class StateCaptures {
         for (Capture capture : captures.values()) {
             Image<?> image = capture.image;
             if (image != null && job == null) {
-                job = new HashJob(image, capture.wanted.pause(), codec);
+                job = new HashJob(image, capture.wanted.pause(), codec, capture.entities);
+                capture.entities = null;
                 jobRuns = true;
                 out.add(new Effect.Hash(job));
             }
@@ -167,6 +187,7 @@ final class StateCaptures {
                     && job.image().last().equals(image.last())
                     && job.paused() == capture.wanted.pause()) {
                 capture.image = null;
+                capture.releaseEntities();
             }
         }
     }

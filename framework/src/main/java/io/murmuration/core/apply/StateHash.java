@@ -1,5 +1,6 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.entities.EntityHash;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Digest;
@@ -9,9 +10,11 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.machine.spi.EntityState;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes everything in an {@link Image} that must be equal on all members. New replicated state belongs in {@link #of}.
@@ -27,8 +30,12 @@ final class StateHash {
 
     private StateHash() {}
 
-    /** The hash in hexadecimal. May be slow, and may run on any thread. */
     static String of(Image<?> image, Codec codec, BooleanSupplier cancelled) {
+        return of(image, null, codec, cancelled);
+    }
+
+    /** The hash in hexadecimal. May be slow, and may run on any thread. */
+    static String of(Image<?> image, @Nullable EntityHash entities, Codec codec, BooleanSupplier cancelled) {
         StateHash hash = new StateHash();
         hash.position(image.last(), image.time());
         hash.members(image.members());
@@ -36,7 +43,10 @@ final class StateHash {
         if (!image.managed().isEmpty()) {
             hash.managed(image.managed(), codec, cancelled);
         }
-        hash.digest.bytes(codec.hashState(image.state(), cancelled));
+        hash.digest.bytes(codec.hashState(EntityState.withoutTable(image.state()), cancelled));
+        if (entities != null) {
+            entities.addTo(hash.digest, cancelled);
+        }
         return HexFormat.of().formatHex(hash.digest.finish(), 0, HASH_BYTES);
     }
 

@@ -23,7 +23,7 @@ public final class FeatureLevel {
 
     /**
      * Timers can be parked and set aside, an operator can retry and discard pending work, its keys can be any text, and
-     * the size of replies does not decide which commands are applied.
+     * the size of replies does not decide which commands are applied. A machine of entities needs it for all commands.
      */
     public static final int PENDING_WORK = 5;
 

@@ -69,6 +69,48 @@ public sealed interface Effect {
     }
 
     /**
+     * Write the next chunk of a download into a table, then call {@link Snapshots#imported} or
+     * {@link Snapshots#importFailed}. In order, until {@link Snapshots#downloads} is false.
+     *
+     * @param download the number of the download
+     * @param bytes the chunk
+     * @param end the offset after it
+     */
+    record Import(long download, Blocks bytes, long end) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.importChunk(this);
+        }
+    }
+
+    /**
+     * After the last {@link Import}, make the table durable and decode the rest. Then call
+     * {@link Snapshots#importEnded} or {@link Snapshots#importFailed}.
+     */
+    record FinishImport() implements Effect {
+        @Override
+        public void to(Port port) {
+            port.finishImport(this);
+        }
+    }
+
+    /**
+     * Read a chunk of the snapshot of {@link Snapshots#opened} from the disk, and send it. It may be dropped.
+     *
+     * @param node the receiver
+     * @param id the snapshot
+     * @param offset where the chunk begins
+     * @param length its size
+     * @param last whether it is the last one
+     */
+    record Export(String node, SnapshotId id, long offset, int length, boolean last) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.exportChunk(this);
+        }
+    }
+
+    /**
      * Delete older snapshots. There is no callback.
      *
      * @param index snapshots that end below this index are deleted

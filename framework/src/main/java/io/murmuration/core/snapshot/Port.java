@@ -10,6 +10,22 @@ public interface Port {
 
     void load(Effect.Load effect);
 
+    default void importChunk(Effect.Import effect) {
+        throw withoutTables();
+    }
+
+    default void finishImport(Effect.FinishImport effect) {
+        throw withoutTables();
+    }
+
+    default void exportChunk(Effect.Export effect) {
+        throw withoutTables();
+    }
+
+    private RuntimeException withoutTables() {
+        return new UnsupportedOperationException(getClass().getName() + " has no table of entities.");
+    }
+
     void deleteBelow(Effect.DeleteBelow effect);
 
     void send(Effect.Send effect);

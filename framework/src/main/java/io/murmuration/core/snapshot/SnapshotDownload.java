@@ -38,9 +38,13 @@ final class SnapshotDownload {
     private final Held held;
     private final long startedAt;
     private final CRC32C checksum = new CRC32C();
+    /** Null if the chunks are streamed into a table. */
     private Blocks.@Nullable Builder collected;
+
     private @Nullable Blocks bytes;
     private long received;
+    /** How many of the received bytes no longer wait for the disk. */
+    private long written;
     /** Requested chunks that overtook the next one, by offset. */
     private final TreeMap<Long, SnapshotChunk> early = new TreeMap<>();
     /** The size of the holder's chunks, as the last one showed; 0 before the first. */
@@ -59,9 +63,9 @@ final class SnapshotDownload {
     private @Nullable Members members;
     private @Nullable Object image;
 
-    SnapshotDownload(Held held, long retryNanos, long now) {
+    SnapshotDownload(Held held, boolean streamed, long retryNanos, long now) {
         this.held = held;
-        this.collected = new Blocks.Builder(held.size());
+        this.collected = streamed ? null : new Blocks.Builder(held.size());
         this.retryNanos = retryNanos;
         this.startedAt = now;
         this.progressAt = now;
@@ -114,10 +118,15 @@ final class SnapshotDownload {
     List<Long> ask(long now) {
         List<Long> offsets = new ArrayList<>();
         long stride = Math.max(1, chunkBytes);
-        for (; askedUntil < Math.min(held.size(), received + window * stride); askedUntil += stride) {
+        long end = Math.min(held.size(), written + 2 * WINDOW_MAX * stride);
+        for (; askedUntil < Math.min(end, received + window * stride); askedUntil += stride) {
             if (!early.containsKey(askedUntil)) {
                 offsets.add(askedUntil);
             }
+        }
+        if (received >= end && Deadline.due(askAgainAt, now)) {
+            // The disk is slow. A duplicate keeps the holder from releasing the snapshot and the log after it.
+            offsets.add(received - stride);
         }
         askAgainAt = Deadline.after(now, retryNanos);
         return offsets;
@@ -150,10 +159,12 @@ final class SnapshotDownload {
     /** Appends a chunk. Memory is allocated as bytes arrive, so an offer from a dead holder costs none. */
     void add(SnapshotChunk chunk, long retryNanosMin, long now) {
         Blocks piece = chunk.bytes();
-        Blocks.Builder builder = Objects.requireNonNull(collected, "A download in progress has a buffer.");
         for (byte[] array : piece.arrays()) {
-            // Copied, because chunks are smaller than blocks should be.
-            builder.add(array, 0, array.length);
+            if (collected != null) {
+                // Copied, because chunks are smaller than blocks should be.
+                collected.add(array, 0, array.length);
+                written += array.length;
+            }
             checksum.update(array);
         }
         received += piece.size();
@@ -168,6 +179,24 @@ final class SnapshotDownload {
         // A holder that was restarted with another chunk size answers the earlier requests at the wrong offsets.
         askedUntil = piece.size() == chunkBytes ? Math.max(askedUntil, received) : received;
         chunkBytes = piece.size();
+    }
+
+    /** Records that streamed chunks are written. Returns whether the download has waited for that. */
+    boolean written(long end, long now) {
+        boolean waited = phase == Phase.BYTES && askedUntil < Math.min(held.size(), received + window * chunkBytes);
+        written = end;
+        progressAt = waited ? now : progressAt;
+        return waited;
+    }
+
+    /** All chunks have been streamed. */
+    void importing() {
+        phase = Phase.DECODER;
+    }
+
+    /** Sets the bytes for the store, after the chunks have been streamed. */
+    void imported(Blocks stored) {
+        bytes = stored;
     }
 
     SnapshotsView.IncomingSnapshot view(long now) {

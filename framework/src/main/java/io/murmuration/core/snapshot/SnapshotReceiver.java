@@ -1,5 +1,6 @@
 package io.murmuration.core.snapshot;
 
+import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -34,6 +35,8 @@ final class SnapshotReceiver {
     private @Nullable SnapshotDownload download;
     private @Nullable SnapshotId refused;
     private long refusedUntil;
+    /** The number of the latest download. */
+    private long number;
 
     SnapshotReceiver(Peer self, SnapshotSettings settings, EffectBuffer out) {
         this.self = self;
@@ -61,20 +64,55 @@ final class SnapshotReceiver {
         if (offer.id().equals(refused) && now - refusedUntil < 0) {
             return;
         }
-        if (offer.size() > settings.bytesMax()) {
+        if (offer.size() > settings.bytesMax() && !streams()) {
             refuse(
                     offer.id(),
                     now,
                     "Snapshot at " + offer.last() + " on " + offer.id().holder() + " has " + offer.size()
                             + " bytes and exceeds murmuration.snapshot-bytes-max (" + settings.bytesMax()
-                            + ") on this node; raise it here, or split the state into more groups.");
+                            + ") on this node; raise it here, or "
+                            + (settings.table() == SnapshotSettings.Table.HEAP
+                                    ? "set murmuration.entities.storage = disk."
+                                    : "split the state into more groups."));
             return;
         }
         if (offer.size() <= 0 || offer.last().index() != offer.id().index()) {
             return;
         }
-        download = new SnapshotDownload(offer, settings.timeouts(1), now);
+        number++;
+        download = new SnapshotDownload(offer, streams(), settings.timeouts(1), now);
         ask(download, now);
+    }
+
+    private boolean streams() {
+        return settings.table() == SnapshotSettings.Table.DISK;
+    }
+
+    boolean downloads(long which) {
+        return download != null && which == number;
+    }
+
+    /** Requests the chunks that have waited for the disk. */
+    void imported(long which, long end, long now) {
+        if (download != null && which == number && download.written(end, now)) {
+            ask(download, now);
+        }
+    }
+
+    void importEnded(Blocks stored) {
+        SnapshotDownload current = in(SnapshotDownload.Phase.DECODER);
+        if (current != null) {
+            current.imported(stored);
+        }
+    }
+
+    void importFailed(long which, String why, long now) {
+        SnapshotDownload current = download;
+        if (current != null && which == number) {
+            out.warn("The snapshot at " + current.held().last() + " from "
+                    + current.id().holder() + " is not installed, and will be fetched again. " + why);
+            retryLater(current, now);
+        }
     }
 
     /** Handles a chunk. One that is late, a duplicate or not from the holder is ignored. */
@@ -93,12 +131,19 @@ final class SnapshotReceiver {
                 return;
             }
             current.add(next, settings.timeouts(1), now);
+            if (streams()) {
+                out.emit(new Effect.Import(number, next.bytes(), current.received()));
+            }
         }
         if (current.received() == before) {
             return;
         }
         if (!current.complete()) {
             ask(current, now);
+        } else if (current.intact() && streams()) {
+            current.importing();
+            out.emit(new Effect.FinishImport());
+            arrived(current, now);
         } else if (current.intact()) {
             out.emit(new Effect.Decode(current.decoding()));
             arrived(current, now);
@@ -164,10 +209,14 @@ final class SnapshotReceiver {
     void storeFailed(long now) {
         SnapshotDownload current = in(SnapshotDownload.Phase.STORE);
         if (current != null) {
-            download = null;
-            refused = current.id();
-            refusedUntil = Deadline.after(now, settings.timeouts(UNSAVED_TIMEOUTS));
+            retryLater(current, now);
         }
+    }
+
+    private void retryLater(SnapshotDownload current, long now) {
+        download = null;
+        refused = current.id();
+        refusedUntil = Deadline.after(now, settings.timeouts(UNSAVED_TIMEOUTS));
     }
 
     /** Log has installed the snapshot, or does not need it. */

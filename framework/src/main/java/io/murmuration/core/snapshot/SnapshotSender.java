@@ -34,16 +34,19 @@ final class SnapshotSender {
 
     private final SnapshotSettings settings;
     private final EffectBuffer out;
-    /** Unanswered requests, for the snapshot being loaded or for one newer than {@code bytes}. */
+    /** Unanswered requests, for the snapshot being loaded or for one newer than {@code served}. */
     private final Map<Peer, SnapshotPull> waiting = new LinkedHashMap<>();
-    /** The receivers of {@code bytes}, the most recent requester last. */
+    /** The receivers of {@code served}, the most recent requester last. */
     private final Map<Peer, Cursor> cursors = new LinkedHashMap<>();
     /** The progress of current and past receivers. Used only for status text. */
     private final Map<Peer, Served> progress = new LinkedHashMap<>();
 
     private @Nullable SnapshotId loading;
     private @Nullable SnapshotId served;
+    /** Null if the served snapshot is read from the disk. */
     private @Nullable Blocks bytes;
+
+    private long size;
     private long pulledAt;
 
     SnapshotSender(SnapshotSettings settings, EffectBuffer out) {
@@ -54,11 +57,11 @@ final class SnapshotSender {
     /** Handles a chunk request. {@code newest} is the snapshot that this node holds. */
     void pull(Peer from, SnapshotPull message, @Nullable Held newest, long now) {
         SnapshotId id = message.id();
-        if (id.equals(served) && bytes != null) {
+        if (id.equals(served)) {
             pulledAt = now;
             out.emit(new Effect.Pulled(from, id.index()));
-            note(new Served(from, id.index(), message.offset(), bytes.size()));
-            send(from, message, bytes, now);
+            note(new Served(from, id.index(), message.offset(), size));
+            send(from, message, now);
             return;
         }
         if (!id.equals(loading) && (newest == null || !id.equals(newest.id()))) {
@@ -117,26 +120,43 @@ final class SnapshotSender {
         if (!id.equals(loading)) {
             return true;
         }
-        loading = null;
-        served = found == null ? null : id;
         bytes = found;
+        size = found == null ? 0 : found.size();
+        begin(id, found != null, newest, now);
+        return found != null;
+    }
+
+    /** Like {@link #loaded}, for a snapshot whose chunks are read from the disk. */
+    void opened(SnapshotId id, long total, @Nullable Held newest, long now) {
+        if (id.equals(loading)) {
+            size = total;
+            begin(id, true, newest, now);
+        }
+    }
+
+    boolean serves(SnapshotId id) {
+        return id.equals(served);
+    }
+
+    private void begin(SnapshotId id, boolean readable, @Nullable Held newest, long now) {
+        loading = null;
+        served = readable ? id : null;
         pulledAt = now;
         Iterator<Map.Entry<Peer, SnapshotPull>> each = waiting.entrySet().iterator();
         while (each.hasNext()) {
             Map.Entry<Peer, SnapshotPull> one = each.next();
             if (one.getValue().id().equals(id)) {
                 each.remove();
-                if (found == null) {
+                if (!readable) {
                     out.emit(new Effect.Send(one.getKey().node(), new SnapshotGone(id)));
                 } else {
-                    send(one.getKey(), one.getValue(), found, now);
+                    send(one.getKey(), one.getValue(), now);
                 }
             }
         }
         if (!waiting.isEmpty() && cursors.isEmpty()) {
             next(newest);
         }
-        return found != null;
     }
 
     void wake(@Nullable Held newest, long now) {
@@ -146,7 +166,7 @@ final class SnapshotSender {
     }
 
     long wakeAt() {
-        if (bytes == null) {
+        if (served == null) {
             return Deadline.NEVER;
         }
         return waiting.isEmpty() ? releaseAt() : Deadline.earlier(heldTill(), releaseAt());
@@ -186,13 +206,13 @@ final class SnapshotSender {
         }
     }
 
-    private void send(Peer to, SnapshotPull message, Blocks whole, long now) {
+    private void send(Peer to, SnapshotPull message, long now) {
         long offset = message.offset();
-        if (offset < 0 || offset >= whole.size()) {
+        if (offset < 0 || offset >= size) {
             return;
         }
-        long end = Math.min(whole.size() - offset, settings.chunkBytes()) + offset;
-        boolean last = end == whole.size();
+        long end = Math.min(size - offset, settings.chunkBytes()) + offset;
+        boolean last = end == size;
         Cursor before = cursors.get(to);
         if (before != null && offset < before.offset()) {
             cursors.put(to, before.backAt(offset));
@@ -201,7 +221,11 @@ final class SnapshotSender {
             cursors.remove(to);
             cursors.put(to, new Cursor(offset, !last && advances, now));
         }
-        out.emit(new Effect.Send(to.node(), new SnapshotChunk(message.id(), offset, whole.slice(offset, end), last)));
+        out.emit(
+                bytes == null
+                        ? new Effect.Export(to.node(), message.id(), offset, (int) (end - offset), last)
+                        : new Effect.Send(
+                                to.node(), new SnapshotChunk(message.id(), offset, bytes.slice(offset, end), last)));
     }
 
     /**

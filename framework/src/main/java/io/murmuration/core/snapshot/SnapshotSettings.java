@@ -1,5 +1,7 @@
 package io.murmuration.core.snapshot;
 
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.table.TableEnvelope;
 import java.time.Duration;
 
 /**
@@ -8,8 +10,18 @@ import java.time.Duration;
  * @param chunkBytes the most snapshot bytes in one message
  * @param electionTimeout T: an unanswered request is retried after T, and then with backoff
  * @param bytesMax the largest snapshot that is saved or downloaded
+ * @param table where the replica keeps its entities
  */
-public record SnapshotSettings(int chunkBytes, Duration electionTimeout, long bytesMax) {
+public record SnapshotSettings(int chunkBytes, Duration electionTimeout, long bytesMax, Table table) {
+    /** Where a replica keeps its entities. */
+    public enum Table {
+        /** Its machine has none. */
+        NONE,
+        HEAP,
+        /** Downloads are streamed into a table, so {@code bytesMax} does not limit them. */
+        DISK
+    }
+
     /** The largest array. Snapshot stores other than the embedded one need the snapshot in a single array. */
     private static final long BYTES_LIMIT = Integer.MAX_VALUE - 64;
 
@@ -23,6 +35,16 @@ public record SnapshotSettings(int chunkBytes, Duration electionTimeout, long by
             throw new IllegalArgumentException("The snapshot size limit must be 1 to " + BYTES_LIMIT
                     + " bytes, but it is " + bytesMax + ". Split a larger state into more groups.");
         }
+    }
+
+    /** Creates the settings of a machine without entities. */
+    public SnapshotSettings(int chunkBytes, Duration electionTimeout, long bytesMax) {
+        this(chunkBytes, electionTimeout, bytesMax, Table.NONE);
+    }
+
+    /** The size of a stored snapshot when it is sent, which includes any entities that are stored apart from it. */
+    public long transferBytes(Blocks stored) {
+        return table == Table.NONE ? stored.size() : TableEnvelope.transferBytes(stored);
     }
 
     /** {@code count} times T, in nanoseconds. */

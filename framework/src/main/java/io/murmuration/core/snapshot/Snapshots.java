@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each method handles one message and returns the effects to perform, in order. Not thread-safe: one actor owns it.
  * Deterministic: no clock, no randomness, no I/O. {@code now} is the monotonic clock in nanoseconds. At most one
- * snapshot is downloaded, one taken and one served at a time, and each is in memory once.
+ * snapshot is downloaded, one taken and one served at a time, and each is in memory once. Entities on disk are
+ * streamed.
  */
 public final class Snapshots {
     /** Requests from other nodes trigger at most one snapshot per this many T. */
@@ -229,6 +230,75 @@ public final class Snapshots {
     }
 
     /**
+     * Instead of {@link #loaded}: the snapshot's entities are on the disk, and {@link Effect.Export} can read them
+     * until {@link #serves} is false.
+     *
+     * @param id the snapshot
+     * @param size its size with the entities
+     * @param now the monotonic clock
+     */
+    public List<Effect> opened(SnapshotId id, long size, long now) {
+        sender.opened(id, size, newest, now);
+        return out.take();
+    }
+
+    /**
+     * {@return whether a snapshot is being served}
+     *
+     * @param id the snapshot
+     */
+    public boolean serves(SnapshotId id) {
+        return sender.serves(id);
+    }
+
+    /**
+     * {@return whether a download has neither ended nor been dropped}
+     *
+     * @param download its number
+     */
+    public boolean downloads(long download) {
+        return receiver.downloads(download);
+    }
+
+    /**
+     * A chunk of {@link Effect.Import} has been written.
+     *
+     * @param download the number of its download
+     * @param end the offset after it
+     * @param now the monotonic clock
+     */
+    public List<Effect> imported(long download, long end, long now) {
+        receiver.imported(download, end, now);
+        return out.take();
+    }
+
+    /**
+     * A download could not be written into a table, or decoded.
+     *
+     * @param download its number
+     * @param why what went wrong
+     * @param now the monotonic clock
+     */
+    public List<Effect> importFailed(long download, String why, long now) {
+        receiver.importFailed(download, why, now);
+        return out.take();
+    }
+
+    /**
+     * Like {@link #decoded}, after {@link Effect.FinishImport}.
+     *
+     * @param last the last entry that it claims to include
+     * @param members the configuration at that entry
+     * @param image the decoded state, for Machine
+     * @param bytes what to save, which names the durable table in place of the entities
+     * @param now the monotonic clock
+     */
+    public List<Effect> importEnded(EntryId last, Members members, Object image, Blocks bytes, long now) {
+        receiver.importEnded(bytes);
+        return decoded(last, members, image, now);
+    }
+
+    /**
      * A snapshot could not be read. If it is the newest, another one is taken.
      *
      * @param id the snapshot
@@ -384,9 +454,7 @@ public final class Snapshots {
         long index = job.last().index();
         if (!holds(index)) {
             newest = new Held(
-                    new SnapshotId(self, index, job.checksum()),
-                    job.last(),
-                    job.bytes().size());
+                    new SnapshotId(self, index, job.checksum()), job.last(), settings.transferBytes(job.bytes()));
         }
         if (replacement != null && holds(replacement.index())) {
             replacement = null;

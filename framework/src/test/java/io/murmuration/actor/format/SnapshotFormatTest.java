@@ -14,6 +14,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.table.TableEnvelope;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -189,11 +190,11 @@ class SnapshotFormatTest {
     @Test
     void refusesAnotherVersion() {
         byte[] bytes = SnapshotFormat.toBlocks(FULL, MAX).joined();
-        bytes[0] = SnapshotFormat.WITH_PENDING_WORK + 1;
+        bytes[0] = TableEnvelope.VERSION + 1;
 
         assertThatThrownBy(() -> SnapshotFormat.fromBlocks(Blocks.of(bytes)))
                 .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("version " + (SnapshotFormat.WITH_PENDING_WORK + 1))
+                .hasMessageContaining("version " + (TableEnvelope.VERSION + 1))
                 .hasMessageContaining("same version");
     }
 

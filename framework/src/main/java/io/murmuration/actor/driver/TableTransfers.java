@@ -1,0 +1,198 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.table.ChunkReader;
+import io.murmuration.actor.table.TableExport;
+import io.murmuration.actor.table.TableImport;
+import io.murmuration.actor.table.TableSnapshots;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.table.TableEnvelope;
+import io.murmuration.core.snapshot.Effect;
+import io.murmuration.core.snapshot.Snapshots;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Streams the snapshots that are too large for the heap, for a {@link SnapshotsDriver}: a download goes into a table
+ * chunk by chunk, and a served snapshot is read from its source. Not thread-safe.
+ */
+final class TableTransfers {
+    /** Bounds the requests that wait for the disk. Dropped ones are retried. */
+    private static final int QUEUED_MAX = 64;
+
+    /** The driver. */
+    interface Owner {
+        void perform(List<Effect> effects);
+
+        void send(Effect.Send effect);
+    }
+
+    private final TableSnapshots tables;
+    private final Snapshots core;
+    private final Owner owner;
+    private final LongSupplier clock;
+    private final SerialJobs writes;
+    private final SerialJobs reads;
+    private final SerialJobs deletions;
+    private final Set<Effect.Export> queued = new HashSet<>();
+    private @Nullable Download download;
+    private @Nullable Served served;
+
+    private static final class Download {
+        final long number;
+        final TableImport rows;
+
+        /** Set by the job that fails, so that those after it do nothing. */
+        volatile boolean failed;
+
+        Download(long number, TableImport rows) {
+            this.number = number;
+            this.rows = rows;
+        }
+    }
+
+    private record Served(SnapshotId id, ChunkReader chunks) {}
+
+    TableTransfers(
+            TableSnapshots tables, Snapshots core, Owner owner, LongSupplier clock, SerialJobs.Background background) {
+        this.tables = tables;
+        this.core = core;
+        this.owner = owner;
+        this.clock = clock;
+        this.writes = new SerialJobs(background);
+        this.reads = new SerialJobs(background);
+        this.deletions = new SerialJobs(background);
+    }
+
+    // ---- receiving
+
+    void write(Effect.Import effect) {
+        if (download == null || download.number != effect.download()) {
+            discardDownload();
+            download = new Download(effect.download(), tables.startImport());
+        }
+        Download current = download;
+        importing(current, () -> {
+            current.rows.add(effect.bytes());
+            return () -> owner.perform(core.imported(current.number, effect.end(), clock.getAsLong()));
+        });
+    }
+
+    void finish() {
+        Download current = Objects.requireNonNull(download, "A complete download has chunks.");
+        importing(current, () -> {
+            TableImport.Result result = current.rows.finish();
+            return () -> owner.perform(core.importEnded(
+                    result.image().last(),
+                    result.image().members(),
+                    result.image(),
+                    result.snapshot(),
+                    clock.getAsLong()));
+        });
+    }
+
+    private void importing(Download current, SerialJobs.Job step) {
+        writes.add(() -> {
+            try {
+                return current.failed ? () -> {} : step.run();
+            } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError failure) {
+                current.failed = true;
+                return () -> {
+                    SerialJobs.rethrowIfMachineTooOld(failure);
+                    owner.perform(core.importFailed(current.number, describe(failure), clock.getAsLong()));
+                };
+            }
+        });
+    }
+
+    private static String describe(Throwable failure) {
+        return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    }
+
+    /** The state machine has taken over the table of the download. */
+    void installed() {
+        download = null;
+    }
+
+    private void discardDownload() {
+        Download dropped = download;
+        download = null;
+        if (dropped != null) {
+            dropped.failed = true;
+            writes.addAction(dropped.rows::discard);
+        }
+    }
+
+    // ---- sending
+
+    /** Opens a loaded snapshot that has a source, and then tells the core. */
+    void serve(SnapshotId id, Blocks snapshot) {
+        export(snapshot, export -> {
+            if (export == null) {
+                owner.perform(core.loaded(id, null, clock.getAsLong()));
+                return;
+            }
+            closeServed();
+            served = new Served(id, new ChunkReader(export));
+            owner.perform(core.opened(id, TableEnvelope.transferBytes(snapshot), clock.getAsLong()));
+        });
+    }
+
+    void export(Blocks snapshot, Consumer<@Nullable TableExport> then) {
+        reads.add(() -> {
+            TableExport export = tables.export(snapshot);
+            return () -> then.accept(export);
+        });
+    }
+
+    void read(Effect.Export request) {
+        Served current = served;
+        if (current == null || !current.id().equals(request.id()) || queued.size() >= QUEUED_MAX) {
+            return;
+        }
+        if (queued.add(request)) {
+            reads.add(() -> {
+                byte[] bytes = current.chunks().read(request.node(), request.offset(), request.length());
+                return () -> {
+                    queued.remove(request);
+                    owner.send(new Effect.Send(
+                            request.node(),
+                            new SnapshotChunk(request.id(), request.offset(), Blocks.of(bytes), request.last())));
+                };
+            });
+        }
+    }
+
+    private void closeServed() {
+        if (served != null) {
+            reads.addAction(served.chunks()::close);
+            served = null;
+        }
+    }
+
+    // ---- cleaning up
+
+    /** Releases what the core no longer uses. Called after each of its steps. */
+    void follow() {
+        if (download != null && !core.downloads(download.number)) {
+            discardDownload();
+        }
+        if (served != null && !core.serves(served.id())) {
+            closeServed();
+        }
+    }
+
+    void deleteBelow(long index) {
+        deletions.addAction(() -> tables.deleteBelow(index));
+    }
+
+    void unsaved(Blocks snapshot) {
+        deletions.addAction(() -> tables.unsaved(snapshot));
+    }
+}

@@ -1,0 +1,174 @@
+package io.murmuration.actor.replica;
+
+import com.typesafe.config.Config;
+import io.murmuration.GroupSettings;
+import io.murmuration.actor.table.ChangesBudget;
+import io.murmuration.actor.table.TableDirectory;
+import io.murmuration.actor.table.TableEngine;
+import io.murmuration.actor.table.TableFiles;
+import io.murmuration.persistence.MurmurationStorage;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
+
+/** The settings, storage engine and memory that the tables of entities on one node share. Thread-safe. */
+public final class NodeTables implements Extension {
+    /** Runs the folds and queries of groups whose table is on disk. */
+    public static final String FOLD_DISPATCHER = "murmuration.entities.fold-dispatcher";
+
+    /** Writes, transfers and deletes those tables. */
+    public static final String IO_DISPATCHER = "murmuration.entities.io-dispatcher";
+
+    private static final String STORAGE = "murmuration.entities.storage";
+    private static final String MEMORY = "murmuration.entities.memory-max";
+    private static final String ENGINE = "io.murmuration.rocksdb.RocksDbEngine";
+    private static final long MEMORY_MIN = 1 << 20;
+
+    private final Config config;
+    private final ClassLoader classes;
+    private final @Nullable ChangesBudget changes;
+    private final long engineBytes;
+
+    /** The files of each group's latest run. Guarded by itself. */
+    private final Map<String, TableDirectory> directories = new HashMap<>();
+
+    private volatile @Nullable TableEngine engine;
+    private boolean closed;
+
+    private NodeTables(ActorSystem<?> system) {
+        config = system.settings().config();
+        classes = system.dynamicAccess().classLoader();
+        String storage = config.getString(STORAGE);
+        long bytes = config.getBytes(MEMORY);
+        if (!storage.equals("heap") && !storage.equals("disk")) {
+            throw new IllegalArgumentException(STORAGE + " is \"" + storage + "\"; it must be heap or disk.");
+        }
+        if (bytes < MEMORY_MIN) {
+            throw new IllegalArgumentException(MEMORY + " is " + bytes + "; it must be at least 1 MiB.");
+        }
+        long heapBytes = Math.min(bytes / 4, Runtime.getRuntime().maxMemory() / 8);
+        changes = storage.equals("disk") ? new ChangesBudget(heapBytes) : null;
+        engineBytes = bytes - heapBytes;
+
+        // Pekko runs the later callback first, so the tables are closed before the directory is unlocked.
+        var unused = MurmurationStorage.get(system);
+        system.classicSystem().registerOnTermination(this::close);
+    }
+
+    public static NodeTables of(ActorSystem<?> system) {
+        return system.registerExtension(Id.INSTANCE);
+    }
+
+    /** Throws {@link IllegalArgumentException} if a group of entities cannot keep its table where it is configured. */
+    public void requireUsable(String group, GroupSettings settings) {
+        String problem = "The group \"" + group + "\" cannot be started: " + STORAGE + " = disk needs ";
+        if (changes != null && !isEmbedded(settings)) {
+            throw new IllegalArgumentException(problem + "the embedded storage, but the plugins are "
+                    + settings.journalPlugin() + " and " + settings.snapshotPlugin()
+                    + ". Remove murmuration.journal-plugin and murmuration.snapshot-plugin, or keep the entities in"
+                    + " the heap.");
+        }
+        if (changes != null && engine() == null) {
+            throw new IllegalArgumentException(
+                    problem + "the module io.murmuration:murmuration-rocksdb. Add it to the class path.");
+        }
+    }
+
+    private static boolean isEmbedded(GroupSettings settings) {
+        return settings.journalPlugin().equals("murmuration.journal") && hasDirectory(settings);
+    }
+
+    private static boolean hasDirectory(GroupSettings settings) {
+        return settings.snapshotPlugin().equals("murmuration.snapshot-store");
+    }
+
+    /** The heap for unwritten changes, or null if tables are in the heap. */
+    public @Nullable ChangesBudget changes() {
+        return changes;
+    }
+
+    public TableEngine.CacheUse cacheUse() {
+        TableEngine started = engine;
+        return started == null ? TableEngine.CacheUse.NONE : started.cacheUse();
+    }
+
+    /** Returns the files for a new run of a replica, without blocking. Their first use closes those of the last run. */
+    TableFiles filesOf(String group, GroupSettings settings) {
+        return hasDirectory(settings) ? next(group) : new NoTableFiles();
+    }
+
+    private TableDirectory next(String group) {
+        Path path = Path.of(config.getString("murmuration.data-dir"))
+                .resolve("tables")
+                .resolve(group);
+        synchronized (directories) {
+            TableDirectory next = new TableDirectory(path, this::engine, directories.get(group));
+            directories.put(group, next);
+            return next;
+        }
+    }
+
+    /** Deletes any table of a group whose replica has stopped. It blocks. */
+    public void erase(String group, GroupSettings settings) throws IOException {
+        if (hasDirectory(settings)) {
+            TableDirectory directory = next(group);
+            directory.erase();
+            synchronized (directories) {
+                directories.remove(group, directory);
+            }
+        }
+    }
+
+    /** Starts the engine at its first use. Returns null if it is not on the class path. */
+    private synchronized @Nullable TableEngine engine() {
+        if (engine == null && !closed) {
+            try {
+                engine = Class.forName(ENGINE, true, classes)
+                        .asSubclass(TableEngine.class)
+                        .getConstructor(long.class)
+                        .newInstance(engineBytes);
+            } catch (ClassNotFoundException missing) {
+                return null;
+            } catch (ReflectiveOperationException | LinkageError e) {
+                Throwable cause = e instanceof InvocationTargetException ? Objects.requireNonNull(e.getCause()) : e;
+                throw new IllegalArgumentException(
+                        "RocksDB cannot be started (" + cause + "). It unpacks its native library into"
+                                + " java.io.tmpdir, or ROCKSDB_SHAREDLIB_DIR, which must allow executable files.",
+                        cause);
+            }
+        }
+        return engine;
+    }
+
+    private void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        List<TableDirectory> open;
+        synchronized (directories) {
+            open = List.copyOf(directories.values());
+        }
+        open.forEach(TableDirectory::close);
+        TableEngine started = engine;
+        if (started != null) {
+            started.close();
+        }
+    }
+
+    private static final class Id extends ExtensionId<NodeTables> {
+        private static final Id INSTANCE = new Id();
+
+        @Override
+        public NodeTables createExtension(ActorSystem<?> system) {
+            return new NodeTables(system);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.murmuration.actor.table;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Reads the chunks of a {@link TableExport} for the nodes that download it. An export can only be read in order, so
+ * each node has a stream and its last few chunks. A request for an earlier one reads again from the start. Not
+ * thread-safe.
+ */
+public final class ChunkReader implements AutoCloseable {
+    private static final int NODES_MAX = 16;
+
+    /** Exceeds a download's window, so that a retry finds its chunk. */
+    private static final int KEPT_CHUNKS = 6;
+
+    private record Position(TableExport.Stream stream, TreeMap<Long, byte[]> kept) {}
+
+    private final TableExport export;
+
+    /** The most recent requester last. */
+    private final Map<String, Position> positions = new LinkedHashMap<>(4, 0.75f, true);
+
+    /** Takes over the export. */
+    public ChunkReader(TableExport export) {
+        this.export = export;
+    }
+
+    /** Returns a chunk that lies within the snapshot. */
+    public byte[] read(String node, long offset, int length) {
+        Position position = positions.get(node);
+        byte[] kept = position == null ? null : position.kept().get(offset);
+        if (kept != null && kept.length == length) {
+            return kept;
+        }
+        if (position == null || position.stream().position() > offset) {
+            position = restart(node);
+        }
+        while (position.stream().position() < offset) {
+            next(position, (int) Math.min(length, offset - position.stream().position()));
+        }
+        return next(position, length);
+    }
+
+    private Position restart(String node) {
+        Position first = new Position(export.open(), new TreeMap<>());
+        Position before = positions.put(node, first);
+        if (positions.size() > NODES_MAX) {
+            Iterator<Position> oldest = positions.values().iterator();
+            before = oldest.next();
+            oldest.remove();
+        }
+        if (before != null) {
+            before.stream().close();
+        }
+        return first;
+    }
+
+    private static byte[] next(Position position, int length) {
+        long offset = position.stream().position();
+        byte[] chunk = position.stream().next(length);
+        if (chunk.length < length) {
+            throw new IllegalArgumentException("The snapshot ends before offset " + (offset + length) + ".");
+        }
+        position.kept().put(offset, chunk);
+        if (position.kept().size() > KEPT_CHUNKS) {
+            position.kept().pollFirstEntry();
+        }
+        return chunk;
+    }
+
+    @Override
+    public void close() {
+        positions.values().forEach(position -> position.stream().close());
+        export.close();
+    }
+}

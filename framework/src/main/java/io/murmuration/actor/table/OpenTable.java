@@ -1,0 +1,144 @@
+package io.murmuration.actor.table;
+
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.core.model.table.TableFailed;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets any thread close a database while others use it. Native code would crash the process if it ran after that, so
+ * closing waits for the calls in flight, and later ones fail. Thread-safe.
+ */
+final class OpenTable implements TableFiles.Table {
+    private final TableEngine.Database database;
+    private final Function<TableEngine.Database, String> checkpoints;
+    private final Consumer<Runnable> afterClose;
+    private final Runnable closer = this::close;
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
+    private final Set<RowCursor> cursors = ConcurrentHashMap.newKeySet();
+    private boolean closed;
+
+    /** {@code afterClose} receives {@link #closer}. */
+    OpenTable(
+            TableEngine.Database database,
+            Function<TableEngine.Database, String> checkpoints,
+            Consumer<Runnable> afterClose) {
+        this.database = database;
+        this.checkpoints = checkpoints;
+        this.afterClose = afterClose;
+    }
+
+    Runnable closer() {
+        return closer;
+    }
+
+    private <T> T whileOpen(Supplier<T> call) {
+        Lock shared = enter();
+        try {
+            return call.get();
+        } finally {
+            shared.unlock();
+        }
+    }
+
+    private Lock enter() {
+        Lock shared = lock.readLock();
+        shared.lock();
+        if (closed) {
+            shared.unlock();
+            throw TableFailed.closed();
+        }
+        return shared;
+    }
+
+    @Override
+    public byte[] get(byte[] key) {
+        return whileOpen(() -> database.get(key));
+    }
+
+    @Override
+    public RowCursor cursor(byte[] from) {
+        return whileOpen(() -> {
+            RowCursor rows = database.cursor(from);
+            cursors.add(rows);
+            return new Guarded(rows);
+        });
+    }
+
+    private final class Guarded implements RowCursor {
+        private final RowCursor rows;
+        private boolean ended;
+
+        Guarded(RowCursor rows) {
+            this.rows = rows;
+        }
+
+        @Override
+        public synchronized @Nullable Row next() {
+            if (ended) {
+                throw TableFailed.closed();
+            }
+            Lock shared = enter();
+            try {
+                return rows.next();
+            } finally {
+                shared.unlock();
+            }
+        }
+
+        @Override
+        public synchronized void close() {
+            ended = true;
+            lock.readLock().lock();
+            try {
+                if (cursors.remove(rows)) {
+                    rows.close();
+                }
+            } finally {
+                lock.readLock().unlock();
+            }
+        }
+    }
+
+    @Override
+    public void write(List<Row> rows) {
+        whileOpen(() -> {
+            database.write(rows);
+            return true;
+        });
+    }
+
+    @Override
+    public long diskBytes() {
+        return whileOpen(database::diskBytes);
+    }
+
+    @Override
+    public String checkpoint() {
+        return whileOpen(() -> checkpoints.apply(database));
+    }
+
+    @Override
+    public void close() {
+        lock.writeLock().lock();
+        try {
+            if (!closed) {
+                closed = true;
+                cursors.forEach(RowCursor::close);
+                cursors.clear();
+                database.close();
+                afterClose.accept(closer);
+            }
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+}

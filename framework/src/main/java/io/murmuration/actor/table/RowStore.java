@@ -1,0 +1,27 @@
+package io.murmuration.actor.table;
+
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.core.model.table.TableFailed;
+import java.util.List;
+
+/**
+ * Rows on disk, ordered by the unsigned bytes of their keys. It has no write-ahead log, so a crash may lose any write
+ * that no checkpoint holds. One thread at a time writes, while others read. Failures are {@link TableFailed}.
+ */
+public interface RowStore extends AutoCloseable {
+    /** Returns a row's value, or {@link Row#DELETED}. */
+    byte[] get(byte[] key);
+
+    /** Returns the rows from a key on, as they are now. It must not read the disk before its first row. */
+    RowCursor cursor(byte[] from);
+
+    /** Adds, replaces and deletes rows, which are in ascending order. */
+    void write(List<Row> rows);
+
+    /** The size of its files. */
+    long diskBytes();
+
+    @Override
+    void close();
+}

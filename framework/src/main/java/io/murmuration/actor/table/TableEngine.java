@@ -1,0 +1,44 @@
+package io.murmuration.actor.table;
+
+import io.murmuration.core.model.table.TableFailed;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * The storage engine of all tables on a node, which share its memory. An implementation has a public constructor that
+ * takes the size of that memory as a {@code long}. Failures are {@link TableFailed}. Thread-safe.
+ */
+public interface TableEngine extends AutoCloseable {
+    /** One directory of the engine. It is closed only after its cursors, and while none of its methods runs. */
+    interface Database extends RowStore {
+        /**
+         * Makes all writes so far durable in a new directory, which later writes leave unchanged. It shares unchanged
+         * data with this database, so its cost depends on the writes since the last one.
+         */
+        void checkpoint(Path directory);
+    }
+
+    /**
+     * The use of the engine's memory.
+     *
+     * @param hits how often a block of rows was found in the cache
+     * @param misses how often one was read from a file
+     * @param bytes the memory in use
+     */
+    record CacheUse(long hits, long misses, long bytes) {
+        public static final CacheUse NONE = new CacheUse(0, 0, 0);
+    }
+
+    /** Creates an empty database in an empty directory. */
+    Database create(Path directory);
+
+    /** Opens a copy of a checkpoint in an empty directory. The two share their data, and are deleted independently. */
+    Database openCopy(Path checkpoint, Path directory, boolean writable) throws IOException;
+
+    /** It does not block, and may be called after {@link #close}. */
+    CacheUse cacheUse();
+
+    /** Called after all databases are closed. */
+    @Override
+    void close();
+}

@@ -1,0 +1,44 @@
+package io.murmuration.actor.table;
+
+import io.murmuration.core.model.table.TableEnvelope;
+import io.murmuration.core.model.table.TableFailed;
+import java.util.Set;
+
+/**
+ * The table directory of a group, for one run of its replica. Only <i>sources</i> outlast the run: checkpoints, and the
+ * files of a restore. An open table or file stays readable when its source is deleted. Failures are
+ * {@link TableFailed}, as is any use after {@link #close}. Thread-safe.
+ */
+public interface TableFiles extends AutoCloseable {
+    /** A table that is deleted when it is closed, or at the next start. */
+    interface Table extends RowStore {
+        /** Makes all writes so far durable in a new source, and returns its name. */
+        String checkpoint();
+    }
+
+    /** A source whose name ends with {@link TableEnvelope#FILE_SUFFIX}. */
+    interface File extends AutoCloseable {
+        /** Reads some bytes at an offset, and returns their number, or -1 at the end. */
+        int read(long offset, byte[] into);
+
+        @Override
+        void close();
+    }
+
+    Table create();
+
+    /** Opens a copy of a checkpoint. One that is missing counts as corrupt. */
+    Table copyOf(String checkpoint, boolean writable);
+
+    /** One that is missing counts as corrupt. */
+    File open(String file);
+
+    void delete(String source);
+
+    /** Deletes all other sources. */
+    void retain(Set<String> sources);
+
+    /** Closes all tables and files. */
+    @Override
+    void close();
+}

@@ -1,0 +1,61 @@
+package io.murmuration.actor.table;
+
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.table.TableEnvelope;
+import io.murmuration.core.model.table.TableReader;
+import org.jspecify.annotations.Nullable;
+
+/** Writes another node's snapshot into a new table as its chunks arrive. One thread at a time may use it. */
+public final class TableImport {
+    /**
+     * A complete download.
+     *
+     * @param snapshot the bytes for the snapshot store
+     */
+    public record Result(Image<?> image, Blocks snapshot) {}
+
+    private final TableSnapshots snapshots;
+    private final WorkingTable table;
+    private @Nullable TableReader reader;
+
+    /** Collects a snapshot of another format, which has no rows. */
+    private Blocks.@Nullable Builder whole;
+
+    TableImport(TableSnapshots snapshots, WorkingTable table) {
+        this.snapshots = snapshots;
+        this.table = table;
+    }
+
+    /** Adds the next chunk. After an exception, only {@link #discard} may follow. */
+    public void add(Blocks chunk) {
+        if (reader != null) {
+            reader.feed(chunk);
+        } else if (whole != null) {
+            whole.add(chunk);
+        } else {
+            reader = TableEnvelope.isFormatOf(chunk) ? new TableReader(table::add) : null;
+            whole = reader == null ? new Blocks.Builder(snapshots.bytesMax()) : null;
+            add(chunk);
+        }
+    }
+
+    /** Makes the rows durable, and decodes the rest. */
+    public Result finish() {
+        if (whole != null) {
+            Blocks snapshot = whole.build();
+            return new Result(snapshots.decodeWithoutRows(snapshot), snapshot);
+        }
+        TableEnvelope envelope = reader == null ? null : reader.finish();
+        if (envelope == null || !envelope.source().isEmpty()) {
+            throw new Codec.CodecException("The snapshot has arrived without its entities.", null);
+        }
+        return snapshots.finishImport(envelope, table);
+    }
+
+    /** Deletes the table, which the replica does not use. A checkpoint remains for its snapshot. */
+    public void discard() {
+        snapshots.discard(table);
+    }
+}

@@ -1,0 +1,263 @@
+package io.murmuration.actor.table;
+
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.core.model.table.TableEnvelope;
+import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.model.table.TableReader;
+import io.murmuration.core.model.table.TableWriter;
+import io.murmuration.machine.spi.EntityState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes and decodes the snapshots of a machine of entities, for one run of a replica. A table in the heap is written
+ * whole. A table on disk gets its changes and then a checkpoint, which the snapshot names. The snapshot is saved only
+ * after that, so its rows and its sessions, timers and effects always belong to the same index. Either kind of replica
+ * reads every form. Thread-safe; except for {@link #initial} and {@link #startImport}, the methods block.
+ */
+public final class TableSnapshots implements AutoCloseable {
+    /** Encodes and decodes the rest of a snapshot, as for any other machine. */
+    public interface Heads {
+        Blocks encode(Image<?> withoutTable);
+
+        /** Passes the stored image through {@code complete}, before it applies any entries of a successor to it. */
+        Image<?> decode(Blocks head, UnaryOperator<Image<?>> complete);
+    }
+
+    /**
+     * What a replica has been started with.
+     *
+     * @param initial the machine's initial state
+     * @param disk the node's heap for changes; null for a table in the heap
+     * @param bytesMax the limit of what the snapshot store keeps
+     * @param progress is told now and then how many rows of a stored snapshot have been loaded
+     */
+    public record Settings(
+            Object initial, Codec codec, @Nullable ChangesBudget disk, long bytesMax, LongConsumer progress) {}
+
+    private static final int PROGRESS_ROWS = 1_000_000;
+
+    private final Settings settings;
+    private final Heads heads;
+    private final TableFiles files;
+    private final Sources sources;
+    private final EntityState<?> entities;
+    private final RowTable empty;
+
+    /** The open tables, oldest first. Guarded by itself. */
+    private final List<WorkingTable> working = new ArrayList<>();
+
+    private boolean closed;
+
+    public TableSnapshots(Settings settings, Heads heads, TableFiles files) {
+        this.settings = settings;
+        this.heads = heads;
+        this.files = files;
+        this.sources = new Sources(files);
+        this.entities = Objects.requireNonNull(EntityState.in(settings.initial()));
+        this.empty = RowTable.empty(settings.codec(), entities.schema().initial());
+        if (settings.disk() != null) {
+            settings.disk().join();
+        }
+    }
+
+    public boolean isOnDisk() {
+        return settings.disk() != null;
+    }
+
+    long bytesMax() {
+        return settings.bytesMax();
+    }
+
+    /** Returns a state that began without a snapshot, with its table where this replica keeps it. */
+    public <S> S initial(S state) {
+        S encoded = RowTable.encoding(state, settings.codec());
+        return isOnDisk() ? tableOf(encoded).movedTo(newTable()).placedIn(encoded) : encoded;
+    }
+
+    /** Returns the bytes for the snapshot store. */
+    public Blocks encode(Image<?> image) {
+        RowTable table = tableOf(image.state());
+        WorkingTable disk = (WorkingTable) table.backing();
+        if (disk != null) {
+            // First, so that the changes leave the heap even if the rest cannot be encoded.
+            disk.write(table);
+        }
+        Blocks head = heads.encode(image.withState(EntityState.withoutTable(image.state())));
+        TableEnvelope envelope = new TableEnvelope(table.size(), table.rowBytes(), "", head);
+        if (disk == null) {
+            return new TableWriter(envelope, table.cursor()).rest(settings.bytesMax());
+        }
+        long index = image.last().index();
+        return envelope.withSource(sources.add(index, () -> disk.checkpoint(index)))
+                .toBlocks();
+    }
+
+    /**
+     * Decodes a snapshot that is in memory.
+     *
+     * @throws TableFailed if its source cannot be read, or the disk cannot take its rows
+     * @throws Codec.CodecException if this node cannot read it
+     */
+    public Image<?> decode(Blocks snapshot) {
+        if (!TableEnvelope.isFormatOf(snapshot)) {
+            return decodeWithoutRows(snapshot);
+        }
+        TableEnvelope envelope = TableEnvelope.of(snapshot);
+        WorkingTable disk = isOnDisk() ? newTable() : null;
+        try {
+            Image<?> image = heads.decode(
+                    envelope.head(),
+                    head -> completed(head, load(snapshot, envelope, head.last().index(), disk)));
+            if (!envelope.source().isEmpty()) {
+                sources.add(image.last().index(), envelope::source);
+            }
+            return image;
+        } catch (RuntimeException | Error failure) {
+            discard(disk);
+            throw failure;
+        }
+    }
+
+    /** A group that is recovered before its first snapshot has only a log. */
+    Image<?> decodeWithoutRows(Blocks snapshot) {
+        Image<?> image = heads.decode(snapshot, head -> {
+            throw new Codec.CodecException(
+                    "The snapshot holds a state, but this machine has entities. A group cannot change from one to the"
+                            + " other; start the entities under a new group name.",
+                    null);
+        });
+        return image.withState(initial(image.state()));
+    }
+
+    private RowTable load(Blocks snapshot, TableEnvelope envelope, long index, @Nullable WorkingTable disk) {
+        String source = envelope.source();
+        if (disk == null) {
+            HeapRows rows = new HeapRows(envelope, settings.bytesMax());
+            read(snapshot, envelope, index, rows);
+            return empty.holding(rows.nodes(), envelope.rowBytes());
+        }
+        if (source.isEmpty() || SourceRows.isFile(source)) {
+            read(snapshot, envelope, index, disk::add);
+            disk.endImport();
+        } else {
+            disk.open(source, index);
+        }
+        return empty.over(disk, envelope.rows(), envelope.rowBytes());
+    }
+
+    private void read(Blocks snapshot, TableEnvelope envelope, long index, Consumer<Row> each) {
+        if (envelope.source().isEmpty()) {
+            new TableReader(each).feed(snapshot);
+            return;
+        }
+        long count = 0;
+        long bytes = 0;
+        try (SourceRows source = SourceRows.open(files, envelope.source());
+                RowCursor rows = source.cursor()) {
+            source.requireIndex(index);
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                each.accept(row);
+                bytes += Row.size(row.key(), row.value());
+                if (++count % PROGRESS_ROWS == 0) {
+                    settings.progress().accept(count);
+                }
+            }
+        }
+        if (count != envelope.rows() || bytes != envelope.rowBytes()) {
+            throw TableFailed.corrupt(envelope.source() + " has other rows than its snapshot has counted", null);
+        }
+    }
+
+    private Image<?> completed(Image<?> head, RowTable table) {
+        return head.withState(EntityState.rewrapped(head.state(), entities.with(table)));
+    }
+
+    /** Begins to receive another node's snapshot, on a replica whose table is on disk. */
+    public TableImport startImport() {
+        return new TableImport(this, newTable());
+    }
+
+    /** Gives the rows of a download a checkpoint, and returns the snapshot that names it. */
+    TableImport.Result finishImport(TableEnvelope envelope, WorkingTable disk) {
+        long[] rowsIndex = new long[1];
+        Image<?> image = heads.decode(envelope.head(), head -> {
+            rowsIndex[0] = head.last().index();
+            return completed(head, empty.over(disk, envelope.rows(), envelope.rowBytes()));
+        });
+        String source = sources.add(image.last().index(), () -> disk.checkpoint(rowsIndex[0]));
+        return new TableImport.Result(image, envelope.withSource(source).toBlocks());
+    }
+
+    /**
+     * Opens a stored snapshot that has a source; null if that has been deleted, because a later one has replaced it.
+     */
+    public @Nullable TableExport export(Blocks snapshot) {
+        TableEnvelope envelope = TableEnvelope.of(snapshot);
+        SourceRows rows = sources.open(envelope.source());
+        return rows == null ? null : new TableExport(envelope, rows);
+    }
+
+    /** The log is based on a snapshot at or above this index, so the earlier ones are being deleted. */
+    public void deleteBelow(long index) {
+        sources.deleteBelow(index);
+    }
+
+    /** A snapshot that was encoded or imported could not be saved. */
+    public void unsaved(Blocks snapshot) {
+        if (TableEnvelope.hasSource(snapshot)) {
+            sources.delete(TableEnvelope.of(snapshot).source());
+        }
+    }
+
+    private WorkingTable newTable() {
+        WorkingTable table = new WorkingTable(files, Objects.requireNonNull(settings.disk()), this::closeBefore);
+        synchronized (working) {
+            working.add(table);
+        }
+        return table;
+    }
+
+    private void closeBefore(WorkingTable table) {
+        List<WorkingTable> earlier;
+        synchronized (working) {
+            earlier = List.copyOf(working.subList(0, Math.max(0, working.indexOf(table))));
+        }
+        earlier.forEach(this::discard);
+    }
+
+    void discard(@Nullable WorkingTable table) {
+        if (table != null) {
+            synchronized (working) {
+                working.remove(table);
+            }
+            table.close();
+        }
+    }
+
+    private static RowTable tableOf(@Nullable Object state) {
+        return Objects.requireNonNull(RowTable.of(Objects.requireNonNull(state)));
+    }
+
+    /** Ends the run. Its sources remain. */
+    @Override
+    public void close() {
+        synchronized (working) {
+            if (!closed && settings.disk() != null) {
+                settings.disk().leave();
+            }
+            closed = true;
+        }
+        files.close();
+    }
+}

@@ -1,0 +1,208 @@
+package io.murmuration.actor.table;
+
+import io.murmuration.core.apply.entities.Backing;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.core.model.table.TableFailed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows on disk of one state of a replica, from its start or an installed snapshot on. Only snapshots write them.
+ * One thread at a time writes, while others read.
+ */
+final class WorkingTable implements Backing {
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private final TableFiles files;
+    private final ChangesBudget budget;
+    private final Consumer<WorkingTable> earlierCloser;
+    private final List<Row> batch = new ArrayList<>();
+    private int batchBytes;
+    private boolean closed;
+
+    /** Null until the first write, so that an empty replica starts without waiting for the disk. */
+    private volatile TableFiles.@Nullable Table table;
+
+    private volatile long writingIndex;
+    private volatile long writtenIndex;
+    private volatile boolean imported;
+    private volatile long diskBytes;
+    private volatile @Nullable TableFailed failure;
+
+    WorkingTable(TableFiles files, ChangesBudget budget, Consumer<WorkingTable> earlierCloser) {
+        this.files = files;
+        this.budget = budget;
+        this.earlierCloser = earlierCloser;
+    }
+
+    /** Starts from a checkpoint, which must hold the rows at this index. */
+    void open(String checkpoint, long index) {
+        TableFiles.Table copy = files.copyOf(checkpoint, true);
+        adopt(copy);
+        AppliedIndex.require(copy, checkpoint, index);
+        diskBytes = copy.diskBytes();
+    }
+
+    /** Adds a row of a snapshot, or a change. They come in ascending order. */
+    void add(Row row) {
+        batch.add(row);
+        batchBytes += row.key().length + row.value().length;
+        if (batchBytes >= BATCH_BYTES) {
+            writeBatch();
+        }
+    }
+
+    /** All rows of a snapshot have been added, and no checkpoint holds them. */
+    void endImport() {
+        diskBytes = writeBatch().diskBytes();
+        imported = true;
+    }
+
+    /** Writes the changes of a table that is based on this one. */
+    void write(RowTable changed) {
+        requireIntact();
+        writingIndex = Math.max(writingIndex, changed.index());
+        watched(() -> {
+            changed.changesAfter(writtenIndex, this::add);
+            return writeBatch();
+        });
+        writtenIndex = writingIndex;
+    }
+
+    /** Makes the rows durable as those at a log index, and returns the checkpoint's name. */
+    String checkpoint(long index) {
+        requireIntact();
+        return watched(() -> {
+            batch.add(AppliedIndex.row(index));
+            TableFiles.Table written = writeBatch();
+            String name = written.checkpoint();
+            imported = false;
+            diskBytes = written.diskBytes();
+            return name;
+        });
+    }
+
+    private TableFiles.Table writeBatch() {
+        TableFiles.Table open = table;
+        if (open == null) {
+            open = files.create();
+            adopt(open);
+        }
+        if (!batch.isEmpty()) {
+            open.write(batch);
+        }
+        batch.clear();
+        batchBytes = 0;
+        return open;
+    }
+
+    private synchronized void adopt(TableFiles.Table opened) {
+        if (closed) {
+            opened.close();
+            throw TableFailed.closed();
+        }
+        table = opened;
+    }
+
+    @Override
+    public byte[] get(byte[] key) {
+        TableFiles.Table open = table;
+        return open == null ? Row.DELETED : watched(() -> open.get(key));
+    }
+
+    @Override
+    public RowCursor cursor(byte[] from) {
+        TableFiles.Table open = table;
+        if (open == null) {
+            return RowCursor.EMPTY;
+        }
+        RowCursor rows = AppliedIndex.hiddenIn(watched(() -> open.cursor(from)));
+        return new RowCursor() {
+            @Override
+            public @Nullable Row next() {
+                try {
+                    return rows.next();
+                } catch (TableFailed failed) {
+                    throw noted(failed);
+                }
+            }
+
+            @Override
+            public void close() {
+                rows.close();
+            }
+        };
+    }
+
+    /** A query or a comparison only reports its failure to its caller, so the replica learns of it from here. */
+    private <T> T watched(Supplier<T> operation) {
+        try {
+            return operation.get();
+        } catch (TableFailed failed) {
+            throw noted(failed);
+        }
+    }
+
+    private TableFailed noted(TableFailed failed) {
+        if (failure == null && failed.kind() != TableFailed.Kind.CLOSED) {
+            failure = failed;
+        }
+        return failed;
+    }
+
+    /** After a failed write, no checkpoint may claim to hold the rows. */
+    private void requireIntact() {
+        TableFailed failed = failure;
+        if (failed != null) {
+            throw failed;
+        }
+    }
+
+    @Override
+    public long writingIndex() {
+        return writingIndex;
+    }
+
+    @Override
+    public long writtenIndex() {
+        return writtenIndex;
+    }
+
+    @Override
+    public long changesBytesMax() {
+        return budget.snapshotBytes();
+    }
+
+    @Override
+    public boolean isImported() {
+        return imported;
+    }
+
+    @Override
+    public long diskBytes() {
+        return diskBytes;
+    }
+
+    @Override
+    public @Nullable TableFailed failure() {
+        return failure;
+    }
+
+    @Override
+    public void closeEarlier() {
+        earlierCloser.accept(this);
+    }
+
+    synchronized void close() {
+        closed = true;
+        TableFiles.Table open = table;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

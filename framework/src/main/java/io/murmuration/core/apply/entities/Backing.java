@@ -1,0 +1,40 @@
+package io.murmuration.core.apply.entities;
+
+import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.core.model.table.TableFailed;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows on disk below a {@link RowTable}. There is only one version of them: a snapshot writes a table's changes
+ * while later tables are being read. Those have every such key among their own changes, so they never see a write.
+ * Reads may block, and throw {@link TableFailed}. Thread-safe.
+ */
+public interface Backing {
+    /** Returns a row's value, or {@code Row.DELETED}. */
+    byte[] get(byte[] key);
+
+    /** Returns a cursor without blocking. Later writes do not affect it. */
+    RowCursor cursor(byte[] from);
+
+    /** The index of the latest table whose changes have begun to be written. Earlier tables are no longer readable. */
+    long writingIndex();
+
+    /** The index of the latest table whose changes are all written. */
+    long writtenIndex();
+
+    /** The heap that changes may take before a snapshot is due. */
+    long changesBytesMax();
+
+    /** Whether the rows were imported from another form of snapshot, so that a restart would import them again. */
+    boolean isImported();
+
+    /** The size of the files as of the last snapshot. It does not block. */
+    long diskBytes();
+
+    /** The first failure on any thread, or null. */
+    @Nullable
+    TableFailed failure();
+
+    /** Closes the replica's earlier tables, which this one has replaced. It may block. */
+    void closeEarlier();
+}

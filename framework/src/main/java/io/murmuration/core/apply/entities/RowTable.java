@@ -1,0 +1,290 @@
+package io.murmuration.core.apply.entities;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.spi.EntityTable;
+import io.murmuration.machine.spi.KeyTree;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica's entities after some command, as an immutable value. Each entity is encoded and verified when a fold
+ * returns it, and decoded for each use, so tables in the heap and on disk behave alike.
+ *
+ * <p>Without a {@link Backing}, the tree holds all rows. With one, it holds the changes that no snapshot has written
+ * yet, deletions included. A dry run therefore needs no copy: its changes only extend its own tree.
+ */
+public final class RowTable implements EntityTable {
+    /** What a change takes in the heap besides its key and value: a node and two array headers. */
+    private static final int CHANGE_OVERHEAD_BYTES = 80;
+
+    private static final byte[] FIRST_KEY = {};
+
+    /** What all versions of a table share. */
+    private record Context(
+            Codec codec, boolean copiesInitial, @Nullable Backing backing) {}
+
+    private final Context context;
+    private final KeyTree<byte[]> tree;
+    private final long size;
+    private final long rowBytes;
+    private final long treeBytes;
+
+    /** The log index of the last command that was folded into it. */
+    private final long index;
+
+    /** The tree holds no change up to this index. */
+    private final long trimmedIndex;
+
+    private RowTable(
+            Context context,
+            KeyTree<byte[]> tree,
+            long size,
+            long rowBytes,
+            long treeBytes,
+            long index,
+            long trimmedIndex) {
+        this.context = context;
+        this.tree = tree;
+        this.size = size;
+        this.rowBytes = rowBytes;
+        this.treeBytes = treeBytes;
+        this.index = index;
+        this.trimmedIndex = trimmedIndex;
+    }
+
+    /** An empty table in the heap. */
+    public static RowTable empty(Codec codec, Object initial) {
+        return new RowTable(new Context(codec, !codec.isImmutable(initial), null), KeyTree.empty(), 0, 0, 0, 0, 0);
+    }
+
+    /** The table of a replica's state, or null if that holds no entities. */
+    public static @Nullable RowTable of(Object state) {
+        EntityState<?> entities = EntityState.in(state);
+        return entities != null && entities.table() instanceof RowTable table ? table : null;
+    }
+
+    /** Returns a state in which any entities are encoded. */
+    @SuppressWarnings("unchecked") // only the table changes
+    public static <S> S encoding(S state, Codec codec) {
+        EntityState<?> entities = EntityState.in(state);
+        if (entities == null || entities.table() instanceof RowTable) {
+            return state;
+        }
+        EntityTable table = entities.copiedInto(empty(codec, entities.schema().initial()));
+        return (S) EntityState.rewrapped(Objects.requireNonNull(state), entities.with(table));
+    }
+
+    /** Returns a state of entities with this table in place of its own. */
+    @SuppressWarnings("unchecked") // only the table changes
+    public <S> S placedIn(S state) {
+        return (S) EntityState.rewrapped(
+                Objects.requireNonNull(state),
+                Objects.requireNonNull(EntityState.in(state)).with(this));
+    }
+
+    /** A table in the heap with these rows, which are in ascending order. */
+    public RowTable holding(List<KeyTree.Node<byte[]>> rows, long bytes) {
+        Context heap = new Context(context.codec(), context.copiesInitial(), null);
+        return new RowTable(heap, KeyTree.ofSorted(rows), rows.size(), bytes, 0, 0, 0);
+    }
+
+    /** A table without changes, over rows on disk. */
+    public RowTable over(Backing backing, long rows, long bytes) {
+        Context disk = new Context(context.codec(), context.copiesInitial(), backing);
+        return new RowTable(disk, KeyTree.empty(), rows, bytes, 0, 0, 0);
+    }
+
+    /** Turns the rows that folds have added to an empty table in the heap into changes of an empty table on disk. */
+    public RowTable movedTo(Backing empty) {
+        Context disk = new Context(context.codec(), context.copiesInitial(), empty);
+        return new RowTable(disk, tree, size, rowBytes, rowBytes + size * CHANGE_OVERHEAD_BYTES, index, 0);
+    }
+
+    @Override
+    public long size() {
+        return size;
+    }
+
+    /** The size of all rows in a snapshot. */
+    public long rowBytes() {
+        return rowBytes;
+    }
+
+    /** The heap that the unwritten changes of a table on disk take. */
+    public long changesBytes() {
+        return treeBytes;
+    }
+
+    public long index() {
+        return index;
+    }
+
+    public @Nullable Backing backing() {
+        return context.backing();
+    }
+
+    @Override
+    public Object copyOf(Object initial) {
+        return context.copiesInitial() ? context.codec().copy(initial) : initial;
+    }
+
+    @Override
+    public Slot slot(String text) {
+        byte[] key = text.getBytes(UTF_8);
+        KeyTree.Node<byte[]> change = tree.find(key);
+        byte[] value = change != null ? Objects.requireNonNull(change.value()) : stored(key);
+        return new Slot() {
+            @Override
+            public @Nullable Object entity() {
+                return value.length == 0 ? null : decode(text, value);
+            }
+
+            @Override
+            public EntityTable with(@Nullable Object entity, long at) {
+                byte[] next = entity == null ? Row.DELETED : encode(text, entity);
+                return changed(key, value, change != null, next, at).trimmed();
+            }
+        };
+    }
+
+    private byte[] stored(byte[] key) {
+        Backing backing = context.backing();
+        if (backing == null) {
+            return Row.DELETED;
+        }
+        byte[] value = backing.get(key);
+        requireCurrent(backing);
+        return value;
+    }
+
+    /** Called after a read, so that a write which has overtaken it is noticed. */
+    private void requireCurrent(Backing backing) {
+        if (backing.writingIndex() > index) {
+            throw TableFailed.closed();
+        }
+    }
+
+    private RowTable changed(byte[] key, byte[] before, boolean wasInTree, byte[] after, long at) {
+        if (Arrays.equals(before, after)) {
+            return new RowTable(context, tree, size, rowBytes, treeBytes, at, trimmedIndex);
+        }
+        long rows = size + Integer.signum(after.length) - Integer.signum(before.length);
+        long bytes = rowBytes + Row.size(key, after) - Row.size(key, before);
+        if (context.backing() == null) {
+            KeyTree<byte[]> next = after.length == 0 ? tree.without(key) : tree.with(key, after, at);
+            return new RowTable(context, next, rows, bytes, 0, at, 0);
+        }
+        long grown = wasInTree ? after.length - before.length : heapBytes(key, after);
+        return new RowTable(context, tree.with(key, after, at), rows, bytes, treeBytes + grown, at, trimmedIndex);
+    }
+
+    private static long heapBytes(byte[] key, byte[] value) {
+        return (long) CHANGE_OVERHEAD_BYTES + key.length + value.length;
+    }
+
+    /** Returns an equal table without the changes that have been written since the last call. */
+    public RowTable trimmed() {
+        Backing backing = context.backing();
+        long written = backing == null ? 0 : backing.writtenIndex();
+        if (written <= trimmedIndex) {
+            return this;
+        }
+        List<KeyTree.Node<byte[]>> kept = new ArrayList<>();
+        long bytes = 0;
+        for (var nodes = tree.from(FIRST_KEY); nodes.hasNext(); ) {
+            KeyTree.Node<byte[]> node = nodes.next();
+            if (node.index() > written) {
+                kept.add(node);
+                bytes += heapBytes(node.key(), Objects.requireNonNull(node.value()));
+            }
+        }
+        return new RowTable(context, KeyTree.ofSorted(kept), size, rowBytes, bytes, index, written);
+    }
+
+    /** Passes on the changes after an index, in the order of their keys. */
+    public void changesAfter(long written, Consumer<Row> each) {
+        tree.from(FIRST_KEY).forEachRemaining(node -> {
+            if (node.index() > written) {
+                each.accept(new Row(node.key(), Objects.requireNonNull(node.value())));
+            }
+        });
+    }
+
+    /** Whether a snapshot should write the changes now. */
+    public boolean isSnapshotDue() {
+        Backing backing = context.backing();
+        return backing != null && (treeBytes >= backing.changesBytesMax() || backing.isImported());
+    }
+
+    /** Whether folding must wait for a snapshot that is writing the changes. */
+    public boolean isFull() {
+        Backing backing = context.backing();
+        return backing != null && treeBytes >= 2 * backing.changesBytesMax();
+    }
+
+    /** Returns all rows. Unlike this table, the cursor stays readable when later changes are written. */
+    public RowCursor cursor() {
+        return cursor(FIRST_KEY);
+    }
+
+    private RowCursor cursor(byte[] from) {
+        Backing backing = context.backing();
+        if (backing == null) {
+            return new MergedCursor(tree.from(from), RowCursor.EMPTY);
+        }
+        RowCursor stored = backing.cursor(from);
+        try {
+            requireCurrent(backing);
+        } catch (TableFailed outdated) {
+            stored.close();
+            throw outdated;
+        }
+        return new MergedCursor(tree.from(from), stored);
+    }
+
+    @Override
+    public void scan(String from, Visitor visitor) {
+        try (RowCursor rows = cursor(from.getBytes(UTF_8))) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                String key = new String(row.key(), UTF_8);
+                byte[] value = row.value();
+                if (!visitor.visit(key, () -> decode(key, value), Row.size(row.key(), value))) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Adds a row's contents to a hash. Its bytes would not do, because another release may have written them. */
+    public void hash(Row row, Digest digest) {
+        Object entity = decode(new String(row.key(), UTF_8), row.value());
+        digest.bytes(row.key()).bytes(context.codec().hashState(entity, () -> false));
+    }
+
+    private byte[] encode(String key, Object entity) {
+        try {
+            return Row.valueOf(context.codec().encode(entity));
+        } catch (Codec.CodecException refused) {
+            throw new Codec.CodecException("The entity " + key + " cannot be stored. " + refused.getMessage(), refused);
+        }
+    }
+
+    private Object decode(String key, byte[] value) {
+        try {
+            return context.codec().decode(Row.entityOf(value));
+        } catch (Codec.CodecException unknown) {
+            throw new Codec.CodecException("The entity " + key + " cannot be read. " + unknown.getMessage(), unknown);
+        }
+    }
+}

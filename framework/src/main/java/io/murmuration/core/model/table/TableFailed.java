@@ -1,0 +1,48 @@
+package io.murmuration.core.model.table;
+
+import org.jspecify.annotations.Nullable;
+
+/** A table on disk cannot be read or written. It is never the outcome of a command: the replica stops. */
+public final class TableFailed extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** What can help. */
+    public enum Kind {
+        /** Stored data is wrong or missing, so the replica needs another member's. */
+        CORRUPT,
+        /** The disk is full or refuses an operation. The last snapshot is intact, so the replica restarts from it. */
+        DISK,
+        /** The replica has stopped, or has moved on to a later state. */
+        CLOSED
+    }
+
+    private final Kind kind;
+
+    private TableFailed(Kind kind, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.kind = kind;
+    }
+
+    /** {@code finding} is a clause. */
+    public static TableFailed corrupt(String finding, @Nullable Throwable cause) {
+        return new TableFailed(
+                Kind.CORRUPT, "The table of entities is corrupt (" + finding + "). Check this node's disk.", cause);
+    }
+
+    /** {@code finding} is a clause. */
+    public static TableFailed disk(String finding, @Nullable Throwable cause) {
+        return new TableFailed(
+                Kind.DISK,
+                "The table of entities cannot use the disk (" + finding + "). Free some space, or repair the disk.",
+                cause);
+    }
+
+    public static TableFailed closed() {
+        return new TableFailed(
+                Kind.CLOSED, "The table of entities has been closed or replaced, because its replica moved on.", null);
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+}

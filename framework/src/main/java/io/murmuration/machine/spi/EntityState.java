@@ -1,0 +1,183 @@
+package io.murmuration.machine.spi;
+
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Keys;
+import io.murmuration.machine.Page;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The implementation of {@link Entities}. Two are equal if they hold equal entities. That reads all of them, as
+ * {@code hashCode} and {@code toString} do, so only tests may rely on it.
+ *
+ * @param schema what the machine has declared
+ * @param table the entities
+ * @param <E> the type of an entity
+ * @since 0.3.0
+ */
+@SuppressWarnings("unchecked") // the table holds what the folds have returned
+public record EntityState<E>(EntitySchema<E> schema, EntityTable table) implements Entities<E> {
+    private static final int PAGE_BYTES_MAX = 64 << 10;
+
+    /**
+     * {@return a state without entities}
+     *
+     * @param schema what the machine has declared
+     * @param <E> the type of an entity
+     */
+    public static <E> EntityState<E> empty(EntitySchema<E> schema) {
+        return new EntityState<>(schema, ObjectTable.EMPTY);
+    }
+
+    /**
+     * {@return the entities that a state is or wraps, or null if it is another kind of state}
+     *
+     * @param state the state of any machine
+     */
+    public static @Nullable EntityState<?> in(@Nullable Object state) {
+        if (state instanceof EntityState<?> entities) {
+            return entities;
+        }
+        return state instanceof StateWrapper<?> wrapper ? in(wrapper.content()) : null;
+    }
+
+    /**
+     * {@return a state with the same wrappers around another content}
+     *
+     * @param state any state
+     * @param content replaces the innermost content
+     */
+    public static Object rewrapped(Object state, Object content) {
+        return state instanceof StateWrapper<?> wrapper
+                ? ((StateWrapper<Object>) wrapper)
+                        .withContent(rewrapped(Objects.requireNonNull(wrapper.content()), content))
+                : content;
+    }
+
+    /**
+     * {@return what a codec sees of a state: its wrappers, around the initial entity in place of any entities}
+     *
+     * @param state the state of any machine
+     */
+    public static Object withoutTable(Object state) {
+        EntityState<?> entities = in(state);
+        return entities == null ? state : rewrapped(state, entities.schema.initial());
+    }
+
+    /**
+     * {@return an equal state whose entities are plain objects, so that it stays readable when its replica moves on}
+     *
+     * @param state the state of any machine
+     */
+    public static Object detached(Object state) {
+        EntityState<?> entities = in(state);
+        if (entities == null || entities.table instanceof ObjectTable) {
+            return state;
+        }
+        return rewrapped(state, entities.with(entities.copiedInto(ObjectTable.EMPTY)));
+    }
+
+    /**
+     * {@return a table with these entities added}
+     *
+     * @param target another table
+     */
+    public EntityTable copiedInto(EntityTable target) {
+        EntityTable copy = target;
+        for (Map.Entry<String, Object> each : all().entrySet()) {
+            copy = copy.slot(each.getKey()).with(each.getValue(), 1);
+        }
+        return copy;
+    }
+
+    /**
+     * {@return a state with the same schema}
+     *
+     * @param next its table
+     */
+    public EntityState<E> with(EntityTable next) {
+        return new EntityState<>(schema, next);
+    }
+
+    @Override
+    public long size() {
+        return table.size();
+    }
+
+    @Override
+    public Optional<E> find(String key) {
+        return Keys.isValid(key) ? Optional.ofNullable((E) table.slot(key).entity()) : Optional.empty();
+    }
+
+    /**
+     * {@return an entity, or the initial one if it does not exist}
+     *
+     * @param key the key
+     */
+    public E findOrInitial(String key) {
+        return find(key).orElseGet(() -> (E) table.copyOf(schema.initial()));
+    }
+
+    @Override
+    public Page<E> page(KeyRange range) {
+        PageFiller<E> filler = new PageFiller<>(range);
+        table.scan(range.from(), filler);
+        return new Page<>(filler.entries, Optional.ofNullable(filler.next));
+    }
+
+    private static final class PageFiller<E> implements EntityTable.Visitor {
+        private final KeyRange range;
+        private final List<Page.Entry<E>> entries = new ArrayList<>();
+        private @Nullable String next;
+        private long size;
+
+        PageFiller(KeyRange range) {
+            this.range = range;
+        }
+
+        @Override
+        public boolean visit(String key, Supplier<Object> entity, int bytes) {
+            if (range.until().isPresent() && KeyRange.compare(key, range.until().get()) >= 0) {
+                return false;
+            }
+            size += bytes;
+            if (entries.size() == range.limit() || (size > PAGE_BYTES_MAX && !entries.isEmpty())) {
+                next = key;
+                return false;
+            }
+            return entries.add(new Page.Entry<>(key, (E) entity.get()));
+        }
+    }
+
+    private Map<String, Object> all() {
+        Map<String, Object> all = new LinkedHashMap<>();
+        table.scan("", (key, entity, bytes) -> {
+            all.put(key, entity.get());
+            return true;
+        });
+        return all;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return this == other
+                || (other instanceof EntityState<?> that && size() == that.size() && all().equals(that.all()));
+    }
+
+    @Override
+    public int hashCode() {
+        return all().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return table instanceof ObjectTable ? "Entities" + all() : "Entities[" + size() + "]";
+    }
+}
