@@ -27,6 +27,7 @@
     <module>cluster-bootstrap</module>
     <module>http</module>
     <module>testkit</module>
+    <module>rocksdb</module>
     <module>chaos</module>
     <module>spring-boot-starter</module>
     <module>benchmarks</module>
@@ -69,6 +70,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-csv.version>1.14.1</commons-csv.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <pcollections.version>5.0.0</pcollections.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
     <h2.version>2.5.252</h2.version>
@@ -371,6 +373,11 @@
       <dependency>
         <groupId>io.murmuration</groupId>
         <artifactId>murmuration-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-rocksdb</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -45,6 +45,11 @@
       </dependency>
       <dependency>
         <groupId>io.murmuration</groupId>
+        <artifactId>murmuration-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmuration</groupId>
         <artifactId>murmuration-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -1,0 +1,124 @@
+package io.murmuration.rocksdb;
+
+import io.murmuration.actor.table.TableEngine;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.core.model.table.TableFailed;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/** One table in RocksDB. The Raft log takes the place of its write-ahead log. */
+final class RocksDatabase implements TableEngine.Database {
+    private final RocksDB db;
+    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+
+    /** A scan of the whole table must not evict the entities that are in use. */
+    private final ReadOptions scanning = new ReadOptions().setFillCache(false);
+
+    RocksDatabase(RocksDB db) {
+        this.db = db;
+    }
+
+    static TableFailed failure(RocksDBException cause) {
+        Status status = cause.getStatus();
+        String finding = String.valueOf(cause.getMessage());
+        return status != null && status.getCode() == Status.Code.Corruption
+                ? TableFailed.corrupt(finding, cause)
+                : TableFailed.disk(finding, cause);
+    }
+
+    @Override
+    public byte[] get(byte[] key) {
+        try {
+            byte[] value = db.get(key);
+            return value == null ? Row.DELETED : value;
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public RowCursor cursor(byte[] from) {
+        RocksIterator iterator = from.length == 0 ? db.newIterator(scanning) : db.newIterator();
+        return new RowCursor() {
+            private boolean begun;
+
+            @Override
+            public @Nullable Row next() {
+                if (!begun) {
+                    iterator.seek(from);
+                    begun = true;
+                } else if (iterator.isValid()) {
+                    iterator.next();
+                }
+                if (iterator.isValid()) {
+                    return new Row(iterator.key(), iterator.value());
+                }
+                try {
+                    iterator.status();
+                    return null;
+                } catch (RocksDBException e) {
+                    throw failure(e);
+                }
+            }
+
+            @Override
+            public void close() {
+                iterator.close();
+            }
+        };
+    }
+
+    @Override
+    public void write(List<Row> rows) {
+        try (WriteBatch batch = new WriteBatch()) {
+            for (Row row : rows) {
+                if (row.isDeleted()) {
+                    batch.delete(row.key());
+                } else {
+                    batch.put(row.key(), row.value());
+                }
+            }
+            db.write(unlogged, batch);
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void checkpoint(Path directory) {
+        try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true);
+                Checkpoint checkpoint = Checkpoint.create(db)) {
+            db.flush(waiting);
+            checkpoint.createCheckpoint(directory.toString());
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public long diskBytes() {
+        try {
+            return db.getLongProperty("rocksdb.live-sst-files-size");
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        db.close();
+        unlogged.close();
+        scanning.close();
+    }
+}

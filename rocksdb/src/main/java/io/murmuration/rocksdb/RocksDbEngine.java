@@ -1,0 +1,153 @@
+package io.murmuration.rocksdb;
+
+import io.murmuration.actor.table.TableEngine;
+import io.murmuration.core.model.table.TableFailed;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Statistics;
+import org.rocksdb.StatsLevel;
+import org.rocksdb.TickerType;
+import org.rocksdb.WriteBufferManager;
+
+/**
+ * Opens one RocksDB database for each table. Their write buffers, indices and filters are all charged to one cache, so
+ * memory does not grow with the data. Internal: the framework loads it by its name. Thread-safe.
+ */
+public final class RocksDbEngine implements TableEngine {
+    private static final long MIB = 1 << 20;
+    private static final int FILTER_BITS_PER_KEY = 10;
+
+    /** Keeps indices and filters in the cache while rows pass through it. */
+    private static final double INDEX_SHARE = 0.5;
+
+    private final LRUCache cache;
+    private final WriteBufferManager writeBuffers;
+    private final BloomFilter filter;
+    private final Statistics statistics;
+    private final Options creating;
+    private final Options opening;
+    private boolean closed;
+
+    /**
+     * Loads the native library.
+     *
+     * @param memoryBytes the size of the cache
+     */
+    public RocksDbEngine(long memoryBytes) {
+        RocksDB.loadLibrary();
+        cache = new LRUCache(memoryBytes, 3, false, INDEX_SHARE);
+        writeBuffers = new WriteBufferManager(memoryBytes / 2, cache);
+        filter = new BloomFilter(FILTER_BITS_PER_KEY);
+        statistics = new Statistics();
+        statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
+        creating = options(memoryBytes).setCreateIfMissing(true).setErrorIfExists(true);
+        opening = options(memoryBytes);
+    }
+
+    private Options options(long memoryBytes) {
+        return new Options()
+                .setTableFormatConfig(new BlockBasedTableConfig()
+                        .setBlockCache(cache)
+                        .setFilterPolicy(filter)
+                        .setCacheIndexAndFilterBlocks(true)
+                        .setCacheIndexAndFilterBlocksWithHighPriority(true))
+                .setWriteBufferManager(writeBuffers)
+                .setWriteBufferSize(Math.min(64 * MIB, memoryBytes / 4))
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                // Every snapshot adds a small file. Merging more of them at once rewrites the rest less often.
+                .setLevel0FileNumCompactionTrigger(8)
+                .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors() / 2))
+                .setMaxOpenFiles(512)
+                // Every checkpoint copies the manifest.
+                .setMaxManifestFileSize(MIB / 4)
+                .setAllowFAllocate(false)
+                .setAvoidFlushDuringShutdown(true)
+                .setStatistics(statistics)
+                .setStatsDumpPeriodSec(0)
+                .setStatsPersistPeriodSec(0)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(MIB)
+                .setKeepLogFileNum(2);
+    }
+
+    @Override
+    public Database create(Path directory) {
+        try {
+            return new RocksDatabase(RocksDB.open(creating, directory.toString()));
+        } catch (RocksDBException e) {
+            throw RocksDatabase.failure(e);
+        }
+    }
+
+    @Override
+    public Database openCopy(Path checkpoint, Path directory, boolean writable) throws IOException {
+        Set<String> names = copy(checkpoint, directory);
+
+        // RocksDB reports these as I/O errors, which a restart would meet again.
+        if (!names.contains("CURRENT") || !names.contains(currentManifest(directory))) {
+            throw TableFailed.corrupt(checkpoint + " lacks its manifest", null);
+        }
+        try {
+            String path = directory.toString();
+            return new RocksDatabase(writable ? RocksDB.open(opening, path) : RocksDB.openReadOnly(opening, path));
+        } catch (RocksDBException e) {
+            throw RocksDatabase.failure(e);
+        }
+    }
+
+    /** RocksDB never modifies a table file, so those are linked. */
+    private static Set<String> copy(Path checkpoint, Path directory) throws IOException {
+        Set<String> names = new HashSet<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(checkpoint)) {
+            for (Path file : files) {
+                String name = file.getFileName().toString();
+                names.add(name);
+                if (name.endsWith(".sst")) {
+                    Files.createLink(directory.resolve(name), file);
+                } else {
+                    Files.copy(file, directory.resolve(name));
+                }
+            }
+        }
+        return names;
+    }
+
+    private static String currentManifest(Path directory) throws IOException {
+        return Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1)
+                .strip();
+    }
+
+    @Override
+    public synchronized CacheUse cacheUse() {
+        return closed
+                ? CacheUse.NONE
+                : new CacheUse(
+                        statistics.getTickerCount(TickerType.BLOCK_CACHE_DATA_HIT),
+                        statistics.getTickerCount(TickerType.BLOCK_CACHE_DATA_MISS),
+                        cache.getUsage());
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        creating.close();
+        opening.close();
+        statistics.close();
+        filter.close();
+        writeBuffers.close();
+        cache.close();
+    }
+}
