@@ -35,6 +35,7 @@
     <module>examples/bank</module>
     <module>examples/inventory</module>
     <module>examples/locks</module>
+    <module>examples/wallets</module>
     <module>compatibility</module>
   </modules>
 
