@@ -1,7 +1,6 @@
 package io.murmuration;
 
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntityState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +122,7 @@ public record Group<S>(
     }
 
     void requireHandlers() {
-        boolean sendsCommands = EntityState.in(machine.initial()) != null;
+        boolean sendsCommands = machine.options().entities();
         for (Class<?> effect : machine.options().effects()) {
             if (!isHandled(effect) && !(sendsCommands && machine.commands().contains(effect))) {
                 throw new IllegalArgumentException("The group \"" + name + "\" cannot be started: the effect "

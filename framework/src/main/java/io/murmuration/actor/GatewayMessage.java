@@ -6,6 +6,7 @@ import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.spi.Ancestry;
 import java.util.List;
 import java.util.UUID;
@@ -135,6 +136,8 @@ public interface GatewayMessage {
             try {
                 Object value = query.apply(state, applied);
                 completions.decided(outcome, caller -> caller.complete(value));
+            } catch (TableFailed disk) {
+                throw disk; // the replica stops, and the read is repeated like any other that it has not answered
             } catch (Throwable failure) {
                 completions.decided(outcome, caller -> caller.fail(failure));
                 if (failure instanceof OutOfMemoryError fatal) {

@@ -251,6 +251,16 @@ public class GroupCodec implements Codec {
     }
 
     @Override
+    public Encoded encodeEntity(Object entity) {
+        ValueEncoder.Checked checked = checked(entity, true);
+        Difference difference = checked.difference();
+        if (difference != null && difference.severity() != Difference.Severity.CLASS_ONLY) {
+            throw new CodecException("Encoding would change it: " + difference.toString(entity) + ".", null);
+        }
+        return checked.encoded();
+    }
+
+    @Override
     public Object copy(Object value) {
         return checked(value, true).copy();
     }

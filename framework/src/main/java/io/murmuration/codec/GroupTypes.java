@@ -80,7 +80,7 @@ final class GroupTypes {
         machine.options().effects().forEach(types::addEffect);
         machine.spi().relayed().forEach(types::requireRelayable);
         types.addInitial(EntityState.withoutTable(machine.initial()));
-        types.entities = EntityState.in(machine.initial()) != null;
+        types.entities = machine.options().entities();
         types.refuseAmbiguous();
         return types;
     }

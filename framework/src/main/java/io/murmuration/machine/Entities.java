@@ -24,7 +24,8 @@ public interface Entities<E> {
     /**
      * Starts building a machine of entities.
      *
-     * @param initial what a fold or query receives for an entity that does not exist
+     * @param initial what a fold or query receives for an entity that does not exist. Replay depends on it as on a
+     *     fold, so a later release must not change it
      * @param commands the sealed interface of all commands
      * @param key a pure function that names a command's entity. The command is rejected unless the key has 1 to
      *     {@link Keys#LENGTH_MAX} characters of valid Unicode

@@ -143,8 +143,8 @@ public final class EntityBuilder<E> {
     }
 
     /**
-     * See {@link StateMachine.Builder#rejectingOnException}. An entity that cannot be encoded unchanged, or decoded,
-     * counts as an exception.
+     * See {@link StateMachine.Builder#rejectingOnException}. With or without it, a command is rejected if its entity
+     * cannot be decoded, or encoded unchanged.
      *
      * @return this builder
      */

@@ -10,7 +10,7 @@ import java.util.Objects;
 /** Applies the fold of one entity to the table. Replay depends on all of this, including the texts and timer keys. */
 record EntityFold<E, C, R>(Fold<E, C, R> fold) implements Fold<Entities<E>, C, R> {
     @Override
-    @SuppressWarnings("unchecked") // the table holds what the folds have returned
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the table holds what the folds have returned
     public Applied<Entities<E>, R> apply(Entities<E> entities, C command, Meta meta) {
         EntityState<E> state = (EntityState<E>) entities;
         EntitySchema<E> schema = state.schema();
@@ -23,13 +23,19 @@ record EntityFold<E, C, R>(Fold<E, C, R> fold) implements Fold<Entities<E>, C, R
         EntityTable.Slot slot = state.table().slot(key);
         Object stored = slot.entity();
         E before = (E) (stored != null ? stored : state.table().copyOf(schema.initial()));
+        boolean shared = before == schema.initial() && stored == null;
+        int hash = shared ? before.hashCode() : 0;
         Applied<E, R> result = Objects.requireNonNull(
                 fold.apply(before, command, meta),
                 () -> "The fold for " + command.getClass().getSimpleName() + " returned null.");
 
+        if (shared && hash != before.hashCode()) {
+            throw new IllegalStateException("The fold for " + command.getClass().getSimpleName()
+                    + " has modified the initial entity, which all keys share. Return a new entity instead.");
+        }
+
         E after = result.state();
-        boolean staysAbsent =
-                stored == null && (after.equals(schema.initial()) || (result.reason() != null && after.equals(before)));
+        boolean staysAbsent = stored == null && state.table().isUnchanged(schema.initial(), after);
         boolean deleted = result.actions().contains(new Action.Delete());
         return new Applied<>(
                 state.with(slot.with(staysAbsent || deleted ? null : after, meta.index())),

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param retention how long idempotency keys are kept
  * @param version the highest machine version that these folds implement
  * @param upgrade creates the command that is applied when the version rises, or null if there is none
+ * @param entities whether the state is {@link Entities} (since 0.3.0)
  * @since 0.2.0
  */
 public record MachineOptions(
@@ -21,16 +22,37 @@ public record MachineOptions(
         Backlog backlog,
         Retention retention,
         int version,
-        @Nullable Upgrade upgrade) {
+        @Nullable Upgrade upgrade,
+        boolean entities) {
 
     /** Copies the list. */
     public MachineOptions {
         effects = List.copyOf(effects);
     }
 
+    /**
+     * Creates the options of a machine without entities.
+     *
+     * @param rejectsOnException whether an exception in a fold rejects its command
+     * @param effects the classes of the effects
+     * @param backlog the limit of undelivered effects
+     * @param retention how long idempotency keys are kept
+     * @param version the highest machine version
+     * @param upgrade creates the command of a migration, or null
+     */
+    public MachineOptions(
+            boolean rejectsOnException,
+            List<Class<?>> effects,
+            Backlog backlog,
+            Retention retention,
+            int version,
+            @Nullable Upgrade upgrade) {
+        this(rejectsOnException, effects, backlog, retention, version, upgrade, false);
+    }
+
     /** {@return whether the leader folds each command once before it logs it, so that it can still refuse it} */
     public boolean needsDryRun() {
-        return rejectsOnException || !effects.isEmpty();
+        return rejectsOnException || entities || !effects.isEmpty();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.MachineSpi;
 import io.murmuration.machine.spi.Relayed;
 import java.lang.reflect.Modifier;
@@ -623,8 +624,14 @@ public final class StateMachine<S> {
                                     families.stream().map(StateMachine::name).toList()) + ".");
                 }
             }
-            MachineOptions options =
-                    new MachineOptions(rejectsOnException, List.copyOf(effects), backlog, retention, version, upgrade);
+            MachineOptions options = new MachineOptions(
+                    rejectsOnException,
+                    List.copyOf(effects),
+                    backlog,
+                    retention,
+                    version,
+                    upgrade,
+                    EntityState.in(initial) != null);
             return new StateMachine<>(this, options);
         }
 

@@ -21,6 +21,8 @@ import io.murmuration.machine.spi.KeyTree;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -47,6 +49,24 @@ class EntityEncodingTest {
     record Growing(String text) {
         Growing {
             text = text.startsWith("!") ? text + "!" : text;
+        }
+    }
+
+    record Tags(Collection<String> names) {}
+
+    @SuppressWarnings("ArrayRecordComponent") // the point of the test
+    record Bytes(byte[] content) {}
+
+    /** All are equal, as with an {@code equals} that compares only an id. */
+    record Draft(String text) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Draft;
+        }
+
+        @Override
+        public int hashCode() {
+            return 0;
         }
     }
 
@@ -115,6 +135,28 @@ class EntityEncodingTest {
     }
 
     @Test
+    void anEntityThatOnlyReadsTheSameIsRefusedToo() {
+        Table<Tags> table =
+                new Table<>(system, new Tags(List.of()), (tags, text) -> new Tags(new LinkedHashSet<>(List.of(text))));
+        assertThat(table.codec.encode(new Tags(new LinkedHashSet<>(List.of("x")))))
+                .as("as a command or reply")
+                .isNotNull();
+
+        assertThatThrownBy(() -> table.put("a", "x")).hasMessageContaining("would change");
+    }
+
+    @Test
+    void theContentsDecideWhetherAFoldCreatesAnEntity() {
+        Table<Draft> drafts = new Table<>(system, new Draft(""), (draft, text) -> new Draft(text));
+        assertThat(drafts.put("a", "").put("b", "1").state.size()).isEqualTo(1);
+        assertThat(drafts.state.find("b").orElseThrow().text()).isEqualTo("1");
+
+        Table<Bytes> bytes =
+                new Table<>(system, new Bytes(new byte[1]), (old, text) -> new Bytes(new byte[1 + text.length()]));
+        assertThat(bytes.put("a", "").put("b", "1").state.size()).isEqualTo(1);
+    }
+
+    @Test
     void anEntityAboveTheLimitIsRefused() {
         assertThatThrownBy(() -> notes().put("a", "x".repeat(Row.VALUE_BYTES_MAX)))
                 .hasMessageContaining("exceeds the limit");
@@ -133,6 +175,9 @@ class EntityEncodingTest {
         assertThat(table.state.find("a")).contains(new Notes(List.of("1", "2")));
         assertThat(table.state.find("b")).contains(new Notes(List.of("3")));
         assertThat(table.codec.isImmutable(table.state)).isTrue();
+        assertThatThrownBy(() -> table.machine.apply(table.machine.initial(), new Put("a", "1"), META))
+                .as("as plain Java, which cannot copy it")
+                .hasMessageContaining("has modified the initial entity");
     }
 
     @Test

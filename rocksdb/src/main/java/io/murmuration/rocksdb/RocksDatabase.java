@@ -4,6 +4,8 @@ import io.murmuration.actor.table.TableEngine;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,13 +39,26 @@ final class RocksDatabase implements TableEngine.Database {
                 : TableFailed.disk(finding, cause);
     }
 
+    /**
+     * A restart would meet a bad sector again, so it counts as corruption. RocksDB reports it like a process that is
+     * out of file descriptors, so this tries whether another file can be read.
+     */
+    private TableFailed readFailure(RocksDBException cause) {
+        try {
+            Files.readAllBytes(Path.of(db.getName(), "CURRENT"));
+            return TableFailed.corrupt(String.valueOf(cause.getMessage()), cause);
+        } catch (IOException notOnlyThatFile) {
+            return failure(cause);
+        }
+    }
+
     @Override
     public byte[] get(byte[] key) {
         try {
             byte[] value = db.get(key);
             return value == null ? Row.DELETED : value;
         } catch (RocksDBException e) {
-            throw failure(e);
+            throw readFailure(e);
         }
     }
 
@@ -68,7 +83,7 @@ final class RocksDatabase implements TableEngine.Database {
                     iterator.status();
                     return null;
                 } catch (RocksDBException e) {
-                    throw failure(e);
+                    throw readFailure(e);
                 }
             }
 

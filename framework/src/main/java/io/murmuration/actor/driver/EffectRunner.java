@@ -14,7 +14,6 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import java.time.Instant;
 import java.util.Map;
@@ -158,7 +157,7 @@ public final class EffectRunner {
                 return (EffectHandler<Object>) each.getValue();
             }
         }
-        if (effect instanceof Command<?> && EntityState.in(group.machine().initial()) != null) {
+        if (effect instanceof Command<?> && group.machine().options().entities()) {
             // A result is applied exactly once, and those of one key in order.
             return (command, delivery) -> CompletableFuture.completedFuture(command);
         }

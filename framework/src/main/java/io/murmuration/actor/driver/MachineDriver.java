@@ -37,6 +37,7 @@ public final class MachineDriver implements Port {
     private final ReplicaHost host;
     private final MemoryBudget.Part memory;
     private final Executor background;
+    private final Executor prompt;
     private final LeaderTasksDriver leading;
     /** The only fields that background jobs read. */
     private volatile boolean hashCancelled;
@@ -71,6 +72,7 @@ public final class MachineDriver implements Port {
             @Nullable EffectRunner effects) {
         this.leading = new LeaderTasksDriver(replica, core, host, copying, effects);
         this.background = background;
+        this.prompt = copying;
         this.replica = replica;
         this.core = core;
         this.host = host;
@@ -155,7 +157,7 @@ public final class MachineDriver implements Port {
             checkStoredValues();
             Backing disk = backing();
             if (disk != null) {
-                background.execute(disk::closeEarlier);
+                prompt.execute(disk::closeEarlier);
             }
             return effects;
         } else if (message instanceof MachineMessage.Hashed m) {

@@ -1,6 +1,5 @@
 package io.murmuration.actor.driver;
 
-import io.murmuration.core.apply.FoldFailed;
 import java.util.ArrayDeque;
 
 /**
@@ -62,12 +61,5 @@ public final class SerialJobs {
             start(jobs.element());
         }
         continuation.run();
-    }
-
-    /** No other snapshot would help then, so the replica stops. */
-    static void rethrowIfMachineTooOld(Throwable failure) {
-        if (failure instanceof FoldFailed fold && fold.machineTooOld()) {
-            throw fold;
-        }
     }
 }

@@ -4,10 +4,12 @@ import io.murmuration.actor.table.ChunkReader;
 import io.murmuration.actor.table.TableExport;
 import io.murmuration.actor.table.TableImport;
 import io.murmuration.actor.table.TableSnapshots;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.table.TableEnvelope;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.Snapshots;
 import java.util.HashSet;
@@ -104,11 +106,21 @@ final class TableTransfers {
             } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError failure) {
                 current.failed = true;
                 return () -> {
-                    SerialJobs.rethrowIfMachineTooOld(failure);
+                    rethrowIfFinal(failure);
                     owner.perform(core.importFailed(current.number, describe(failure), clock.getAsLong()));
                 };
             }
         });
+    }
+
+    /** No other snapshot would help in these cases, so the replica stops. */
+    private static void rethrowIfFinal(Throwable failure) {
+        if (failure instanceof FoldFailed fold && fold.machineTooOld()) {
+            throw fold;
+        }
+        if (failure instanceof TableFailed table && table.kind() == TableFailed.Kind.DISK) {
+            throw table;
+        }
     }
 
     private static String describe(Throwable failure) {

@@ -26,7 +26,6 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
@@ -78,7 +77,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         this.gateway = handle.gateway();
         this.handle = handle;
         this.machine = machine;
-        this.hasEntities = EntityState.in(machine.initial()) != null;
+        this.hasEntities = machine.options().entities();
         this.evaluator = new QueryEvaluator(group, machine);
         this.codec = codec;
         this.pages = new PendingPages(machine, codec);

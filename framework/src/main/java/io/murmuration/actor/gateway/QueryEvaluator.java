@@ -2,6 +2,7 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import org.slf4j.Logger;
@@ -42,6 +43,8 @@ public final class QueryEvaluator {
     Object answer(Object state, long index, Query<?> query) {
         try {
             return machine.answer(state, query);
+        } catch (TableFailed disk) {
+            throw disk;
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
             String name = name(SealedTypes.classOf(query));
             LOG.debug("[{} machine] a query failed query={} index={}", group, name, index, thrown);

@@ -35,7 +35,6 @@ import io.murmuration.codec.GroupCodec;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntityState;
 import io.murmuration.pekko.PekkoInternals;
 import io.murmuration.persistence.pekko.PekkoVersion;
 import java.lang.ref.WeakReference;
@@ -228,7 +227,7 @@ public final class NodeRuntime {
 
     private <S> Replica<S> start(
             Group<S> group, GroupSettings settings, Codec codec, StartMode mode, Map<String, Replica<?>> running) {
-        if (EntityState.in(group.machine().initial()) != null) {
+        if (group.machine().options().entities()) {
             NodeTables.of(system).requireUsable(group.name(), settings);
         }
         DeletionProgress deletion = new DeletionProgress();

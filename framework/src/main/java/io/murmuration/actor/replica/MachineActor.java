@@ -47,7 +47,10 @@ public final class MachineActor {
                             delay -> timers.startSingleTimer(new MachineMessage.Wake(), delay));
                     Executor hashing = actor.getSystem()
                             .dispatchers()
-                            .lookup(DispatcherSelector.fromConfig(SnapshotsActor.DISPATCHER));
+                            .lookup(DispatcherSelector.fromConfig(
+                                    core.blueprint().machine().options().entities()
+                                            ? NodeTables.HASH_DISPATCHER
+                                            : SnapshotsActor.DISPATCHER));
                     Executor copying = job ->
                             CompletionDispatcher.threads(actor.getSystem()).execute(job);
                     MachineDriver driver = new MachineDriver(

@@ -27,6 +27,9 @@ public final class NodeTables implements Extension {
     /** Writes, transfers and deletes those tables. */
     public static final String IO_DISPATCHER = "murmuration.entities.io-dispatcher";
 
+    /** Hashes entities for {@code verify}, which can take minutes. */
+    static final String HASH_DISPATCHER = "murmuration.entities.hash-dispatcher";
+
     private static final String STORAGE = "murmuration.entities.storage";
     private static final String MEMORY = "murmuration.entities.memory-max";
     private static final String ENGINE = "io.murmuration.rocksdb.RocksDbEngine";

@@ -19,6 +19,7 @@ public final class TableImport {
     private final TableSnapshots snapshots;
     private final WorkingTable table;
     private @Nullable TableReader reader;
+    private boolean headChecked;
 
     /** Collects a snapshot of another format, which has no rows. */
     private Blocks.@Nullable Builder whole;
@@ -32,6 +33,11 @@ public final class TableImport {
     public void add(Blocks chunk) {
         if (reader != null) {
             reader.feed(chunk);
+            Blocks head = headChecked ? null : reader.head();
+            if (head != null) {
+                snapshots.requireReadable(head);
+                headChecked = true;
+            }
         } else if (whole != null) {
             whole.add(chunk);
         } else {

@@ -188,6 +188,21 @@ public final class TableSnapshots implements AutoCloseable {
         return new TableImport(this, newTable());
     }
 
+    /** Throws if this node cannot read a head, so that its rows are not downloaded in vain. */
+    void requireReadable(Blocks head) {
+        try {
+            heads.decode(head, image -> {
+                throw new HeadDecoded();
+            });
+        } catch (HeadDecoded expected) {
+            // The entries of a successor can only be applied with the rows.
+        }
+    }
+
+    private static final class HeadDecoded extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
     /** Gives the rows of a download a checkpoint, and returns the snapshot that names it. */
     TableImport.Result finishImport(TableEnvelope envelope, WorkingTable disk) {
         long[] rowsIndex = new long[1];

@@ -4,6 +4,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.wait.Answer;
 import io.murmuration.core.wait.QueryReader;
 import io.murmuration.machine.Query;
@@ -105,6 +106,8 @@ final class Answers {
                     last = next;
                 }
                 return last;
+            } catch (TableFailed disk) {
+                throw disk; // the replica stops, and other members answer
             } catch (NotAppliedException.QueryFailed failed) {
                 return new Answer.Failed(String.valueOf(failed.getMessage()));
             } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError thrown) {

@@ -26,6 +26,7 @@ import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.Relayed;
 import java.util.List;
 import java.util.UUID;
@@ -412,7 +413,7 @@ public final class AppliedState<S> {
             managed.version = next.machineVersion();
             history.version(managed.version);
         }
-        Folded<S> folded = upgrade == null ? null : folded(id, now, upgrade);
+        Folded<S> folded = upgrade == null ? null : migration(id, now, upgrade);
         // The reply is not hashed, so a later release may add an upgrade command that does nothing for this version.
         chain.add(id, now, Kind.MEMBERS, 0);
         if (folded != null) {
@@ -420,6 +421,18 @@ public final class AppliedState<S> {
             managed.perform(folded.actions(), folded.meta(), chain, members.featureLevel());
         }
         members = next;
+    }
+
+    /** Every shard of a service gets the migration, but only one has its entity. */
+    private @Nullable Folded<S> migration(EntryId id, LogTime now, Encoded upgrade) {
+        try {
+            return folded(id, now, upgrade);
+        } catch (FoldFailed failure) {
+            if (failure.getCause() instanceof EntityRefused refused && refused.isElsewhere()) {
+                return null;
+            }
+            throw failure;
+        }
     }
 
     /** Runs a command's fold, and changes nothing. */

@@ -197,8 +197,21 @@ final class Follower {
      */
     private boolean room(List<Entry> entries) {
         return entries.isEmpty()
-                || state.tail().bytes() + Entry.size(entries)
-                        <= 2 * state.settings().logBytesMax();
+                || (state.tail().bytes() + Entry.size(entries)
+                                <= 2 * state.settings().logBytesMax()
+                        && !backlogExceedsShare());
+    }
+
+    /**
+     * Whether the node's memory is used up, and the committed entries that wait for the Machine exceed this log's share
+     * of it, as during a long download. Uncommitted entries do not count, because committing them may take more.
+     */
+    private boolean backlogExceedsShare() {
+        LogTail tail = state.tail();
+        return state.bytesMax() < state.settings().logBytesMax()
+                && state.commit() > tail.base().index()
+                && tail.indexBefore(state.commit(), state.bytesMax())
+                        > Math.max(state.applied(), tail.base().index());
     }
 
     /** A full log applies nothing more, so only this request can trigger a snapshot if the last one failed. */

@@ -19,6 +19,18 @@ public interface Codec {
     Encoded encode(Object value);
 
     /**
+     * Encodes an entity, which must be preserved as exactly as a state.
+     *
+     * @param entity what a fold has returned
+     * @return its bytes, with the serializer id and manifest needed to decode them
+     * @throws CodecException if no serializer accepts it, or its copy could behave differently in a later fold
+     * @since 0.3.0
+     */
+    default Encoded encodeEntity(Object entity) {
+        return encode(entity);
+    }
+
+    /**
      * Copies a value by encoding and decoding it.
      *
      * @param value a reply

@@ -36,6 +36,16 @@ public interface EntityTable {
         return initial;
     }
 
+    /**
+     * {@return whether a fold has left an entity that does not exist as it was}
+     *
+     * @param initial the machine's initial entity
+     * @param entity what the fold has returned
+     */
+    default boolean isUnchanged(Object initial, Object entity) {
+        return entity.equals(initial);
+    }
+
     /** One key of a table. */
     interface Slot {
         /** {@return the entity, or null if it does not exist} */

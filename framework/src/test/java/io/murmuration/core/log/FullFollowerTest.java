@@ -41,6 +41,26 @@ final class FullFollowerTest {
     }
 
     @Test
+    void aFollowerWhoseMachineLagsTakesNoMoreThanItsShareOfAFullNode() {
+        List<Entry> entries = many(2_001);
+        ReplicatedLog follower = log("a", 64 << 20, entries.subList(0, 1_999));
+        follower.fence(2, 1, 0);
+        follower.share(1 << 20, true, 0);
+        EntryId last = follower.last();
+
+        // Nothing is committed, and only further entries can change that.
+        follower.receive(peer("l"), new LogRpc.AppendEntries(2, 1, last, entries.subList(1_999, 2_000), 2_000), 0);
+        LogRpc next = new LogRpc.AppendEntries(2, 2, follower.last(), entries.subList(2_000, 2_001), 2_000);
+        follower.written(1, 0);
+        follower.receive(peer("l"), next, 0);
+        assertThat(follower.last().index()).isEqualTo(2_000);
+
+        follower.applied(1_500);
+        follower.receive(peer("l"), next, 0);
+        assertThat(follower.last().index()).isEqualTo(2_001);
+    }
+
+    @Test
     void aFollowerWithoutRoomIsNotSentTheSameAgainAndAgain() {
         ReplicatedLog leader = log("l", 64 << 20, many(2_000));
         ReplicatedLog full = log("a", 50 * BYTES, many(100)); // twice the bound is reached; its fold hangs

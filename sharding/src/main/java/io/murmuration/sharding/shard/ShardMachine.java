@@ -8,6 +8,7 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.Envelope.Receipt;
@@ -47,9 +48,10 @@ final class ShardMachine<S> {
     private StateMachine<ShardState<S>> build() {
         StateMachine.Builder<ShardState<S>> builder =
                 StateMachine.startingFrom(new ShardState<>(Mailbox.empty(0), application.initial()));
-        Fold<ShardState<S>, Command<?>, Object> local = (state, command, meta) -> isMisplaced(command, state)
-                ? Applied.rejected(state, "The command's entity belongs to another shard.")
-                : apply(state.mailbox(), state.content(), command, meta);
+        Fold<ShardState<S>, Command<?>, Object> local = (state, command, meta) -> {
+            requireOwnEntity(command, state);
+            return apply(state.mailbox(), state.content(), command, meta);
+        };
         Fold<ShardState<S>, Envelope<?>, Receipt> receive = this::receive;
         BiFunction<ShardState<S>, Query<?>, Object> answer =
                 (state, query) -> application.answer(state.content(), query);
@@ -88,11 +90,14 @@ final class ShardMachine<S> {
     }
 
     /** The result of an effect, or a migration, is not routed. It must not create an entity that no query finds. */
-    private boolean isMisplaced(Command<?> command, ShardState<S> state) {
-        String key = state.content() instanceof EntityState<?> entities
-                ? entities.schema().keyOf(command)
-                : null;
-        return key != null && definition.shardOf(key) != state.mailbox().shard();
+    private void requireOwnEntity(Command<?> command, ShardState<S> state) {
+        if (state.content() instanceof EntityState<?> entities
+                && entities.schema().keyOf(command) != null
+                && definition.shardOf(command) != state.mailbox().shard()) {
+            throw EntityRefused.elsewhere("The entity " + entities.schema().keyOf(command) + " is in another shard."
+                    + " Let the handler return a command for the entity that emitted the effect, and emit this one"
+                    + " from there.");
+        }
     }
 
     /** The hot path. */

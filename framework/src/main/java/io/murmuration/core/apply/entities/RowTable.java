@@ -7,6 +7,7 @@ import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.EntityTable;
 import io.murmuration.machine.spi.KeyTree;
@@ -137,6 +138,21 @@ public final class RowTable implements EntityTable {
     @Override
     public Object copyOf(Object initial) {
         return context.copiesInitial() ? context.codec().copy(initial) : initial;
+    }
+
+    /** An {@code equals} may ignore fields, or compare arrays by identity, so the contents decide. */
+    @Override
+    @SuppressWarnings("ReferenceEquality") // saves the hashes
+    public boolean isUnchanged(Object initial, Object entity) {
+        if (!context.copiesInitial() && (entity == initial || !entity.equals(initial))) {
+            return entity == initial;
+        }
+        Codec codec = context.codec();
+        try {
+            return Arrays.equals(codec.hashState(entity, () -> false), codec.hashState(initial, () -> false));
+        } catch (Codec.CodecException unreadable) {
+            return false;
+        }
     }
 
     @Override
@@ -274,9 +290,9 @@ public final class RowTable implements EntityTable {
 
     private byte[] encode(String key, Object entity) {
         try {
-            return Row.valueOf(context.codec().encode(entity));
+            return Row.valueOf(context.codec().encodeEntity(entity));
         } catch (Codec.CodecException refused) {
-            throw new Codec.CodecException("The entity " + key + " cannot be stored. " + refused.getMessage(), refused);
+            throw new EntityRefused("The entity " + key + " cannot be stored. " + refused.getMessage(), refused);
         }
     }
 
@@ -284,7 +300,7 @@ public final class RowTable implements EntityTable {
         try {
             return context.codec().decode(Row.entityOf(value));
         } catch (Codec.CodecException unknown) {
-            throw new Codec.CodecException("The entity " + key + " cannot be read. " + unknown.getMessage(), unknown);
+            throw new EntityRefused("The entity " + key + " cannot be read. " + unknown.getMessage(), unknown);
         }
     }
 }

@@ -247,8 +247,22 @@ final class Deliveries {
             unavailable(head, head.receiver, why, now);
             return;
         }
-        failures++;
         head.performed |= cause instanceof LeaderPort.ResultRefused;
+        retryLater(head, error, cause, now);
+    }
+
+    /** The dry run has refused the result of a successful attempt, so its completion is not logged. */
+    void resultRefused(Payload.EffectCompleted completed, String why, long now) {
+        Head head = heads.get(completed.key());
+        if (head != null && head.succeeded && head.effect.id().equals(completed.id())) {
+            head.succeeded = false;
+            head.performed = true;
+            retryLater(head, why, null, now);
+        }
+    }
+
+    private void retryLater(Head head, String error, @Nullable Throwable cause, long now) {
+        failures++;
         head.error = ReplyLimits.truncated(error);
         head.deadline = Deadline.after(
                 now, limits.backoffNanos(head.attempts, head.effect.id().hashCode()));

@@ -14,9 +14,12 @@ import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.spi.EntityRefused;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,7 @@ final class DryRuns {
     private final AppliedState<?> committed;
     private final int commandBytesMax;
     private final LeaderPort port;
+    private final BiConsumer<Payload.EffectCompleted, String> resultRefused;
     private @Nullable DryRun request;
     private @Nullable DryRunCopy copy;
     private boolean copying;
@@ -43,7 +47,14 @@ final class DryRuns {
     /** A copy whose application state an aborted fold may have modified. The rest of it is intact. */
     private @Nullable AppliedState<?> tainted;
 
-    DryRuns(Blueprint<?> blueprint, AppliedState<?> committed, int commandBytesMax, LeaderPort port) {
+    /** {@code resultRefused} learns of a completion that is not logged, so that its effect stays pending. */
+    DryRuns(
+            Blueprint<?> blueprint,
+            AppliedState<?> committed,
+            int commandBytesMax,
+            LeaderPort port,
+            BiConsumer<Payload.EffectCompleted, String> resultRefused) {
+        this.resultRefused = resultRefused;
         this.blueprint = blueprint;
         this.committed = committed;
         this.commandBytesMax = commandBytesMax;
@@ -150,8 +161,9 @@ final class DryRuns {
         } catch (RelayTooLarge large) {
             return aborted(payload, Cause.FOLD_THREW, String.valueOf(large.getMessage()));
         } catch (FoldFailed failure) {
-            Payload decision =
-                    blueprint.machine().options().rejectsOnException() ? rejected(entry, state, failure) : null;
+            boolean rejects =
+                    blueprint.machine().options().rejectsOnException() || failure.getCause() instanceof EntityRefused;
+            Payload decision = rejects ? rejected(entry, state, failure) : null;
             if (decision == null) {
                 // The replicas stop at this entry, as they do without a dry run.
                 copy = null;
@@ -177,13 +189,29 @@ final class DryRuns {
         if (!failure.foldThrew()) {
             return null;
         }
+        String why = ReplyLimits.truncated(
+                "The fold for " + failure.command() + " threw " + FoldFailed.describe(cause) + ".");
+        if (timer != null && cause instanceof EntityRefused) {
+            port.report("sets a timer aside (its entity is refused) index=" + entry.index(), cause);
+            return new Payload.Held(entry.payload(), new ManagedState.SetAside(why));
+        }
+        if (entry.payload() instanceof Payload.EffectCompleted completed
+                && (cause instanceof EntityRefused || isSent(failure.command()))) {
+            resultRefused.accept(completed, why);
+            return new Payload.NoOp();
+        }
         port.report(
                 "rejects a command (its fold threw) command=" + failure.command() + " index=" + entry.index(), cause);
-        return aborted(
-                entry.payload(),
-                Cause.FOLD_THREW,
-                ReplyLimits.truncated(
-                        "The fold for " + failure.command() + " threw " + FoldFailed.describe(cause) + "."));
+        return aborted(entry.payload(), Cause.FOLD_THREW, why);
+    }
+
+    /** A command from one entity to another is retried until it is applied, as it is between shards. */
+    private boolean isSent(String command) {
+        MachineOptions options = blueprint.machine().options();
+        return options.entities()
+                && options.effects().stream()
+                        .anyMatch(type -> command.equals(type.getName())
+                                || (type.isEnum() && command.startsWith(type.getName() + "$")));
     }
 
     private static Payload aborted(Payload original, Cause cause, String why) {

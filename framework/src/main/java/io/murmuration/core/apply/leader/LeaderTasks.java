@@ -43,6 +43,7 @@ public final class LeaderTasks {
 
     private final List<Payload> refused = new ArrayList<>(0);
     private long retryAt = Deadline.NEVER;
+    private long steppedAt;
     private boolean followsLeadership;
     /** The term that this node leads, or 0. */
     private long term;
@@ -59,8 +60,13 @@ public final class LeaderTasks {
         this.retention = new ManagedState.Retention(
                 options.retention().time().toMillis(), options.retention().bytes());
         this.port = port;
-        this.dryRuns = new DryRuns(machine.blueprint(), state, limits.commandBytesMax(), port);
         this.deliveries = new Deliveries(machine.blueprint(), limits, port);
+        this.dryRuns = new DryRuns(
+                machine.blueprint(),
+                state,
+                limits.commandBytesMax(),
+                port,
+                (completed, why) -> deliveries.resultRefused(completed, why, steppedAt));
         this.observer = new ManagedObserver(state, options, limits);
     }
 
@@ -149,6 +155,7 @@ public final class LeaderTasks {
         if (!machine.hasState()) {
             return;
         }
+        steppedAt = now;
         dryRuns.step();
         if (dryRuns.isCopying()) {
             machine.pauseForCopy(true);

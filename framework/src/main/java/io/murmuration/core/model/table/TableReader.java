@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the bytes of a {@link TableEnvelope} and its rows as they arrive. It holds the head and one row in memory. The
@@ -62,6 +63,11 @@ public final class TableReader {
                 complete(buffer);
             }
         }
+    }
+
+    /** Returns the head as soon as it has arrived, although its checksum has not; until then null. */
+    public @Nullable Blocks head() {
+        return field.compareTo(Field.HEAD) > 0 ? head.build() : null;
     }
 
     /** Returns the envelope, after all bytes have been fed. */
