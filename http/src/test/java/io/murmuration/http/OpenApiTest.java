@@ -126,7 +126,7 @@ final class OpenApiTest {
         }
     }
 
-    private static List<?> errors(JsonNode document, String pointer, String value) throws IOException {
+    static List<?> errors(JsonNode document, String pointer, String value) throws IOException {
         ObjectNode schema = document.at(pointer).deepCopy();
         schema.set("components", document.get("components"));
         return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
