@@ -179,6 +179,7 @@ public final class NodeConfig {
                         "murmuration",
                         "murmuration.links",
                         "murmuration.batching",
+                        "murmuration.entities",
                         "murmuration.metrics",
                         "murmuration.admin",
                         "murmuration.sharding",

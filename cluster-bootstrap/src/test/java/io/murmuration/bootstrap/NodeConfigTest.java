@@ -160,6 +160,7 @@ final class NodeConfigTest {
     void findsKeysThatHaveNoEffect() throws IOException {
         application("""
                 murmuration { node = n1, members = [n1], datadir = misspelled, links.ports = 5 }
+                murmuration.entities { storage = disk, memory = 1GiB, fold-dispatcher.throughput = 5 }
                 murmuration { election-timeout = 1s, addresses { n1 = "127.0.0.1:10001" }, loops.throughput = 5 }
                 """);
         System.setProperty("murmuration.asktimeout", "5s");
@@ -168,7 +169,8 @@ final class NodeConfigTest {
 
         assertThat(NodeConfig.unknownKeys(config))
                 .contains("murmuration.datadir", "murmuration.links.ports", "murmuration.bootstrap.manage")
-                .contains("murmuration.asktimeout")
+                .contains("murmuration.asktimeout", "murmuration.entities.memory")
+                .doesNotContain("murmuration.entities.storage", "murmuration.entities.fold-dispatcher")
                 .doesNotContain("murmuration.election-timeout", "murmuration.addresses", "murmuration.loops");
     }
 

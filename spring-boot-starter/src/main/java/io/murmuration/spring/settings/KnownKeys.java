@@ -49,7 +49,16 @@ final class KnownKeys {
                     .withFallback(reference.getObject("murmuration.elastic").atKey("elastic"));
         }
         String plugin = "pekko.persistence." + name + "-plugin-fallback";
-        return reference.hasPath(plugin) ? section.withFallback(reference.getObject(plugin)) : section;
+        if (reference.hasPath(plugin)) {
+            return section.withFallback(reference.getObject(plugin));
+        }
+        ConfigObject completed = section;
+        for (String key : section.keySet()) {
+            if (section.get(key) instanceof ConfigObject nested && nested.containsKey("executor")) {
+                completed = completed.withValue(key, withInheritedKeys(key, nested, reference));
+            }
+        }
+        return completed;
     }
 
     private void index(List<String> path, ConfigValue value) {

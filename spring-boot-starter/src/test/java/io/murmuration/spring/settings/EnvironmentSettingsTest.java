@@ -127,6 +127,18 @@ final class EnvironmentSettingsTest {
         assertThat(config.getInt("pekko.management.http.port")).isEqualTo(7627);
     }
 
+    @Test
+    void readsTheSettingsOfEntitiesAndOfTheirDispatchers() throws IOException {
+        variables.put("MURMURATION_ENTITIES_STORAGE", "disk");
+
+        Config config = read("murmuration.entities: {memoryMax: 1GB, fold-dispatcher.throughput: 7}");
+
+        assertThat(config.getString("murmuration.entities.storage")).isEqualTo("disk");
+        assertThat(config.getBytes("murmuration.entities.memory-max")).isEqualTo(1 << 30);
+        assertThat(config.getInt("murmuration.entities.fold-dispatcher.throughput"))
+                .isEqualTo(7);
+    }
+
     /** Fails if a new key has the same relaxed name as another. */
     @Test
     void eachKeyHasAVariableOfItsOwn() throws IOException {
