@@ -32,6 +32,11 @@
     </dependency>
     <dependency>
       <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
       <artifactId>murmuration-testkit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -24,6 +24,7 @@ final class RemedyWordingTest {
                 "framework/src/main",
                 "persistence/src/main",
                 "sharding/src/main",
+                "rocksdb/src/main",
                 "cluster-bootstrap/src/main",
                 "monitoring",
                 "docs/operations")) {

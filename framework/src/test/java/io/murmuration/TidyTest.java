@@ -28,6 +28,7 @@ final class TidyTest {
             "sharding/",
             "cluster-bootstrap/",
             "http/",
+            "rocksdb/",
             "testkit/",
             "chaos/",
             "spring-boot-starter/");

@@ -15,6 +15,7 @@ import io.murmuration.bootstrap.RetryingJoinDecider;
 import io.murmuration.bootstrap.admin.ConsoleRoutes;
 import io.murmuration.persistence.JournalPlugin;
 import io.murmuration.persistence.SnapshotPlugin;
+import io.murmuration.rocksdb.RocksDbEngine;
 import io.murmuration.sharding.ShardedService;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +34,11 @@ final class LibraryArchitectureTest {
         return new ClassFileImporter()
                 .withImportOption(LibraryArchitectureTest::namesPekkoOrBootstrap)
                 .importUrls(Stream.of(
-                                JournalPlugin.class, Murmuration.class, ShardedService.class, MurmurationNode.class)
+                                JournalPlugin.class,
+                                Murmuration.class,
+                                ShardedService.class,
+                                MurmurationNode.class,
+                                RocksDbEngine.class)
                         .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                         .toList());
     });

@@ -3,6 +3,7 @@ package io.murmuration.compatibility.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.compatibility.consumer.programs.EmbeddedProgram;
+import io.murmuration.compatibility.consumer.programs.EntitiesProgram;
 import io.murmuration.compatibility.consumer.programs.HttpProgram;
 import io.murmuration.compatibility.consumer.programs.JournalProgram;
 import io.murmuration.compatibility.consumer.programs.NodeProgram;
@@ -52,6 +53,7 @@ final class ArtifactsIT {
                 Arguments.of("sharding", ShardedProgram.class),
                 Arguments.of("cluster-bootstrap", NodeProgram.class),
                 Arguments.of("http", HttpProgram.class),
+                Arguments.of("rocksdb", EntitiesProgram.class),
                 Arguments.of("testkit", TestkitProgram.class));
     }
 
@@ -125,6 +127,7 @@ final class ArtifactsIT {
         "sharding, io/murmuration/sharding/Sharding",
         "spring-boot-starter, io/murmuration/spring/test/MurmurationTest",
         "http, io/murmuration/http/HttpApi",
+        "rocksdb, io/murmuration/rocksdb/RocksDbEngine",
         "chaos, io/murmuration/chaos/Chaos"
     })
     void comesWithSourcesAndJavadoc(String module, String type) throws IOException {
@@ -147,6 +150,7 @@ final class ArtifactsIT {
                         "sharding",
                         "cluster-bootstrap",
                         "http",
+                        "rocksdb",
                         "testkit",
                         "spring-boot-starter",
                         "chaos");
