@@ -5,6 +5,7 @@ return (async () => {
   const load = name => import(new URL(name, location.href));
   const {Comparison} = await load('comparison.js');
   const {logAxis} = await load('log-axis.js');
+  const {nodeCard} = await load('node-card.js');
   const {explainFailure} = await load('notices.js');
   const {Timeline} = await load('timeline.js');
   const {Traffic} = await load('traffic.js');
@@ -94,6 +95,16 @@ return (async () => {
     render(element, 'silent for 10 s now');
     check('a refresh keeps the selection', String(getSelection()), 'silent for 10 s');
     element.remove();
+  }
+  {
+    const entities = {storage: 'disk', count: 1e7, bytes: 2e9, diskBytes: 1536 << 10, unwrittenBytes: 0,
+      cache: {hits: 1999, misses: 1, bytes: 192 << 20}};
+    const element = document.createElement('div');
+    const view = {entities, outgoing: []};
+    render(element, nodeCard(new Comparison().compare([node('n1', 0, 1, view)]).nodes[0], false, null));
+    const facts = [...element.querySelectorAll(':is(.fact-entities, .fact-cache) dd')];
+    check('a table on disk shows its files and the cache', facts.map(e => e.textContent.replaceAll('\u00a0', ' ')),
+      ['10,000,000 (1.9 GiB) on disk: 1.5 MiB of files, 0 B unwritten', '192 MiB, 99% hits since its start']);
   }
   check('a 401 names the remedy', explainFailure({status: 401})[1].includes('admin token'), true);
   return broken;

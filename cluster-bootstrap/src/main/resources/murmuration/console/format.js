@@ -16,6 +16,13 @@ export const latency = millis => millis < 1000 ? `${rounded.format(millis)} ms` 
 export const clock = millis => time.format(millis);
 export const byName = new Intl.Collator('en', {numeric: true}).compare;
 
+/** A size, such as "1.5 MiB", that does not break across lines. */
+export function bytes(size) {
+  const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, size)) / 10));
+  return `${rate(size / 1024 ** power)}\u00a0${units[power]}`;
+}
+
 /** The time of day, with the date unless it is today. */
 export function moment(millis) {
   return day.format(millis) === day.format(Date.now()) ? clock(millis) : `${day.format(millis)} ${clock(millis)}`;

@@ -2,7 +2,7 @@
 
 import {isInTransit, participates} from './comparison.js';
 import {h} from './dom.js';
-import {age, number} from './format.js';
+import {age, bytes, number} from './format.js';
 import {finding, icon} from './notices.js';
 
 /** `actions` is a DOM node or null. `serves` is whether this node serves the page. */
@@ -63,7 +63,21 @@ function facts({view, differences, stale}) {
     fact('members', 'Voters', view.members.join(', ') || 'none',
       view.learners.length > 0 && `; learners ${view.learners.join(', ')}`,
       view.outgoing.length > 0 && `; changing from ${view.outgoing.join(', ')}`),
-    fact('hears', stale ? 'Heard' : 'Hears', hearing(view)));
+    fact('hears', stale ? 'Heard' : 'Hears', hearing(view)),
+    view.entities && fact('entities', 'Entities', table(view.entities)),
+    view.entities?.cache && fact('cache', 'Cache of this node', cache(view.entities.cache)));
+}
+
+function table({storage, count, bytes: encoded, diskBytes, unwrittenBytes}) {
+  const size = `${number(count)} (${bytes(encoded)})`;
+  return storage === 'heap'
+    ? `${size} in the heap`
+    : `${size} on disk: ${bytes(diskBytes)} of files, ${bytes(unwrittenBytes)} unwritten`;
+}
+
+function cache({hits, misses, bytes: used}) {
+  const reads = hits + misses;
+  return `${bytes(used)}, ${reads ? `${Math.floor(100 * hits / reads)}% hits since its start` : 'no reads yet'}`;
 }
 
 /** Leaves out the members whose silence is normal. */

@@ -118,13 +118,13 @@ final class ArchitectureTest {
             .whereLayer("transport")
             .mayOnlyAccessLayers("dispatch", "messages", "driver", "format")
             .whereLayer("status")
-            .mayOnlyAccessLayers("messages")
+            .mayOnlyAccessLayers("table", "messages")
             .whereLayer("watch")
             .mayOnlyAccessLayers("messages")
             .whereLayer("wait")
             .mayOnlyAccessLayers("dispatch", "messages", "driver")
             .whereLayer("metrics")
-            .mayOnlyAccessLayers("dispatch", "messages", "status")
+            .mayOnlyAccessLayers("dispatch", "table", "messages", "status")
             .whereLayer("gateway")
             .mayOnlyAccessLayers(
                     "dispatch",

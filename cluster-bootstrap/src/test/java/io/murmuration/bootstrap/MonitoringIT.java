@@ -13,6 +13,7 @@ import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.tls.TestAuthority;
 import io.murmuration.machine.Applied;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
@@ -242,6 +243,7 @@ final class MonitoringIT {
             assertThat(scrape.select("sharding_balanced")).isNotEmpty();
             assertThat(scrape.select("findings")).isNotEmpty();
             assertThat(scrape.select("idempotency_keys")).isNotEmpty();
+            assertThat(scrape.labels("entities storage=heap", "group")).containsExactly("entities");
         });
     }
 
@@ -254,6 +256,8 @@ final class MonitoringIT {
         result(n1.start(withEveryFeature()).ask("key", new MetricsNodes.Add(1), LONG));
         overdue.admin().backupStored(Instant.now().minus(Duration.ofDays(2)));
         n1.start(nodes.group("incomplete"));
+        n1.start(withEntities());
+        result(n2.start(withEntities()).ask(new MetricsNodes.Add(1), LONG));
         ShardedGroup<Long> sharded = ShardedGroup.of(
                 "sharded",
                 nodes.group("any").machine(),
@@ -268,6 +272,14 @@ final class MonitoringIT {
         replica.admin().requestSnapshot();
         replica.admin().backupStored(result(replica.admin().backup(LONG)).info().taken());
         return replica;
+    }
+
+    private static Group<Entities<Long>> withEntities() {
+        return Group.of(
+                "entities",
+                Entities.startingFrom(0L, MetricsNodes.Add.class, add -> "key")
+                        .fold(MetricsNodes.Add.class, (sum, add) -> sum + add.amount())
+                        .build());
     }
 
     private static Group<Long> withEveryFeature() {

@@ -10,6 +10,7 @@ import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,10 +38,13 @@ final class ConsoleIT {
     private AdminNodes nodes;
     private Browser browser;
     private Replica<Long> mail;
+    private Replica<Entities<Long>> apples;
 
     record Send() implements Command<Void> {}
 
     record Letter() {}
+
+    record Pick(String tree) implements Command<Long> {}
 
     @Test
     void showsWhatEachNodeKnows() throws IOException {
@@ -65,6 +69,7 @@ final class ConsoleIT {
             assertThat(Browser.strings(browser.run(resource("/console-rules.js"))))
                     .isEmpty();
             assertThat(browser.errors()).isEmpty();
+            showsTheTableOfEntities();
             outlivesTheNodeThatServesIt();
         }
     }
@@ -75,7 +80,11 @@ final class ConsoleIT {
                 .emitting(Letter.class)
                 .covering(Send.class);
         MurmurationNode node = nodes.start(name);
-        node.start(counter("apples"));
+        apples = node.start(Group.of(
+                "apples",
+                Entities.startingFrom(0L, Pick.class, Pick::tree)
+                        .fold(Pick.class, (picked, pick) -> picked + 1)
+                        .build()));
         mail = node.start(Group.of("mail", machine)
                 .handling(Letter.class, (letter, delivery) -> CompletableFuture.failedFuture(new IOException(MARKUP))));
         return node;
@@ -117,6 +126,7 @@ final class ConsoleIT {
             assertThat(text("[data-series=p99] dd")).matches("[\\d.]+ m?s");
         });
         assertThat(browser.texts("main img, main b")).isEmpty();
+        assertThat(browser.texts(".fact-entities")).isEmpty();
         assertThat(browser.texts(".plot canvas")).hasSize(2);
     }
 
@@ -162,8 +172,14 @@ final class ConsoleIT {
         browser.run("window.fetch = realFetch");
     }
 
-    private void outlivesTheNodeThatServesIt() {
+    private void showsTheTableOfEntities() {
         browser.open(nodes.url("n1") + "/murmuration/console/#/groups/apples");
+        result(apples.ask(new Pick("elstar"), LONG));
+        eventually(() -> assertThat(text("[data-node=n2] .fact-entities dd")).matches("1 \\(\\d+.B\\) in the heap"));
+        assertFits();
+    }
+
+    private void outlivesTheNodeThatServesIt() {
         eventually(() -> assertThat(browser.texts("[data-stale=false] h3")).containsExactly("n1", "n2"));
         nodes.stop("n1");
         eventually(() -> assertThat(text(VERDICT)).contains("n1, which serves this page, does not answer."));

@@ -8,6 +8,7 @@ import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** One actor's part of a replica's {@link io.murmuration.Status}. */
 public sealed interface StatusPart {
@@ -54,9 +55,23 @@ public sealed interface StatusPart {
      * @param hasState false while it waits for another member's state
      * @param paused whether folding is paused for a snapshot, hash or copy of the state
      * @param managed its timers, effects and idempotency keys
+     * @param table its entities; null if the machine has none, or there is no state
+     * @param unreadable why its table could not be loaded at the start, or empty
      */
-    record OfMachine(long applied, int sessions, boolean hasState, boolean paused, ManagedView managed)
+    record OfMachine(
+            long applied,
+            int sessions,
+            boolean hasState,
+            boolean paused,
+            ManagedView managed,
+            @Nullable TableView table,
+            String unreadable)
             implements StatusPart {
+
+        public OfMachine(long applied, int sessions, boolean hasState, boolean paused, ManagedView managed) {
+            this(applied, sessions, hasState, paused, managed, null, "");
+        }
+
         public OfMachine(long applied, int sessions, boolean hasState, boolean paused) {
             this(applied, sessions, hasState, paused, ManagedView.EMPTY);
         }

@@ -250,7 +250,7 @@ public record StatusReplies(
         String outside = log == null ? null : log.outside();
         NoLeaderReason noLeader = election == null ? null : whyNoLeader(election);
         String why = silent != null ? silent : outside != null || noLeader == null ? outside : noLeader.message();
-        why = why == null && isWithoutState() ? NO_STATE : why;
+        why = why == null && isWithoutState() ? whyNoState() : why;
         why = why == null ? apart() : why;
         why = why == null && awaitsSnapshot() ? AWAITS_SNAPSHOT : why;
         return why == null || trouble.isEmpty() ? why : why + " " + restartNotice();
@@ -290,6 +290,16 @@ public record StatusReplies(
 
     private boolean isWithoutState() {
         return machine != null && !machine.hasState();
+    }
+
+    /** Explains a replica without a state. */
+    public String whyNoState() {
+        return machine == null || machine.unreadable().isEmpty() ? NO_STATE : NO_STATE + " " + machine.unreadable();
+    }
+
+    /** The replica's entities; null if it has none, or has not reported them. */
+    public @Nullable TableView table() {
+        return machine == null ? null : machine.table();
     }
 
     /** Reports the last failure, which would otherwise be invisible while a repeatedly failing replica is up. */

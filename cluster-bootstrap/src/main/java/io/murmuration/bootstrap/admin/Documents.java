@@ -9,6 +9,7 @@ import io.murmuration.Finding;
 import io.murmuration.MembersView;
 import io.murmuration.StateComparison;
 import io.murmuration.Status;
+import io.murmuration.actor.TableView;
 import io.murmuration.actor.metrics.CommandTally;
 import io.murmuration.actor.metrics.GroupHistory;
 import io.murmuration.actor.status.ReplicaView;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the JSON of the admin API. Later versions may add keys, but never change the meaning of one. */
 final class Documents {
@@ -39,7 +41,7 @@ final class Documents {
                 .withEntity(ContentTypes.APPLICATION_JSON, body + "\n");
     }
 
-    static ObjectNode status(Status status, HealthRules rules) {
+    static ObjectNode status(Status status, @Nullable TableView table, HealthRules rules) {
         ObjectNode json = object().put("group", status.group())
                 .put("groupId", status.groupId())
                 .put("node", status.node())
@@ -64,9 +66,27 @@ final class Documents {
         json.set("outgoing", array(status.outgoing()));
         json.set("learners", array(status.learners()));
         new TreeMap<>(status.matched()).forEach(json.putObject("matched")::put);
+        if (table != null) {
+            json.set("entities", entities(table));
+        }
         rules.serviceOf(status.group())
                 .ifPresent(service -> json.put("service", service)
                         .put("moving", rules.isMoving(status.group()) && !rules.isLeftOver(status)));
+        return json;
+    }
+
+    private static ObjectNode entities(TableView table) {
+        ObjectNode json = object().put("storage", table.storage())
+                .put("count", table.entities())
+                .put("bytes", table.encodedBytes());
+        if (table.onDisk()) {
+            json.put("diskBytes", table.diskBytes())
+                    .put("unwrittenBytes", table.unwrittenBytes())
+                    .putObject("cache")
+                    .put("hits", table.cache().hits())
+                    .put("misses", table.cache().misses())
+                    .put("bytes", table.cache().bytes());
+        }
         return json;
     }
 
@@ -81,7 +101,8 @@ final class Documents {
     static ObjectNode view(
             ReplicaView view, HealthRules rules, List<GroupHistory.Event> history, CommandTally.Counts commands) {
         ObjectNode json = withFindings(
-                        status(view.status(), rules), rules.withoutMoves(view.explanation(), view.status()))
+                        status(view.status(), view.table(), rules),
+                        rules.withoutMoves(view.explanation(), view.status()))
                 .put("quiescent", view.quiescent())
                 .put("electionTimeoutMillis", view.electionTimeout().toMillis())
                 .put("nowMillis", System.currentTimeMillis());

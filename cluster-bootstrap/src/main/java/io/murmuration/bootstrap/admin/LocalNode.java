@@ -98,8 +98,8 @@ final class LocalNode {
     }
 
     CompletionStage<ObjectNode> status(HealthRules rules, Replica<?> replica) {
-        return replica.status()
-                .thenApply(status -> Documents.status(status, rules)
+        return ((GatewayReplica<?>) replica)
+                .fromStatus(replies -> Documents.status(replies.status(), replies.table(), rules)
                         .put("drained", suspension().covers(replica.group())));
     }
 

@@ -31,9 +31,14 @@ public final class StatusCommand extends HealthCommand {
         boolean used = groups.stream()
                 .anyMatch(group ->
                         counts.stream().anyMatch(field -> group.path(field).asInt() > 0));
-        List<String> more = used
-                ? List.of("voters", "health", "version", "timers", "effects", "keys")
-                : List.of("voters", "health");
+        boolean entities = groups.stream().anyMatch(group -> group.has("entities"));
+        List<String> more = new ArrayList<>(List.of("voters", "health"));
+        if (used) {
+            more.addAll(List.of("version", "timers", "effects", "keys"));
+        }
+        if (entities) {
+            more.addAll(List.of("entities", "storage"));
+        }
         rows.add(Stream.concat(fields.stream(), more.stream())
                 .map(field -> field.toUpperCase(Locale.ROOT))
                 .toList());
@@ -44,6 +49,10 @@ public final class StatusCommand extends HealthCommand {
             row.add(health(group) + (group.path("drained").asBoolean() ? ",drained" : ""));
             if (used) {
                 counts.forEach(field -> row.add(group.path(field).asText("-")));
+            }
+            if (entities) {
+                row.add(group.path("entities").path("count").asText("-"));
+                row.add(group.path("entities").path("storage").asText("-"));
             }
             rows.add(row);
         }

@@ -5,7 +5,9 @@ import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
+import io.murmuration.actor.TableView;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.table.TableEngine;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
@@ -113,8 +115,20 @@ public final class MachineDriver implements Port {
     }
 
     public StatusPart status() {
+        return status(() -> TableEngine.CacheUse.NONE, "");
+    }
+
+    /** {@code unreadable} says why the table could not be loaded at the start, or is empty. */
+    public StatusPart status(Supplier<TableEngine.CacheUse> cache, String unreadable) {
+        RowTable table = core.hasState() ? core.appliedState().table() : null;
         return new StatusPart.OfMachine(
-                core.applied().index(), core.sessions().count(), core.hasState(), core.isPaused(), leading.view());
+                core.applied().index(),
+                core.sessions().count(),
+                core.hasState(),
+                core.isPaused(),
+                leading.view(),
+                table == null ? null : TableView.of(table, cache),
+                unreadable);
     }
 
     public LeaderCounts counts() {

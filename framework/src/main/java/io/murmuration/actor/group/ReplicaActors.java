@@ -66,6 +66,8 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
     /** Held only until the actors start, because it holds the recovered entries and state. */
     private @Nullable RecoveredState recovered;
 
+    private String unreadableTable = "";
+
     /** Starts the store, which reads the journal. */
     ReplicaActors(GroupContext context, ReplicaLifecycle lifecycle) {
         this.context = context;
@@ -158,6 +160,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
             return;
         }
         logOnce(state.notice(stored), true);
+        unreadableTable = tables != null && stored instanceof SnapshotsMessage.Unreadable lost ? lost.why() : "";
         recovered = state;
         lifecycle.startFrom(state.point());
     }
@@ -177,7 +180,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
         Machine<?> core = state.machine(lean, context.group().machine(), context.codec(), tables);
         MachineActivity activity = new MachineActivity(System::nanoTime);
         ActorRef<MachineMessage> machine = spawn(
-                activity.of(MachineActor.create(lean, core, effectRunner()), core),
+                activity.of(MachineActor.create(lean, core, effectRunner(), unreadableTable), core),
                 "machine-behind",
                 DispatcherSelector.fromConfig(
                         tables != null && tables.isOnDisk() ? NodeTables.FOLD_DISPATCHER : MachineActor.DISPATCHER));

@@ -51,6 +51,9 @@ final class BoundRegistry {
     }
 
     synchronized void counter(Metric metric, Tags tags, LongAdder count) {
+        if (closed) {
+            return;
+        }
         permanent.add(FunctionCounter.builder(metric.meterName(), count, LongAdder::doubleValue)
                 .description(metric.description())
                 .tags(common.and(tags))

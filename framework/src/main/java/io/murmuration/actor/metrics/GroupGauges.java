@@ -3,6 +3,7 @@ package io.murmuration.actor.metrics;
 import io.murmuration.Finding;
 import io.murmuration.ReplicaRole;
 import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.TableView;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.View;
@@ -83,6 +84,11 @@ final class GroupGauges {
         sample.backupAgeMillis()
                 .ifPresent(age -> gauges.add(Metric.BACKUP_AGE_SECONDS, age / 1e3, "group", sample.group()));
         sample.snapshotAgeMillis().ifPresent(age -> gauges.max(Metric.MAX_SNAPSHOT_AGE_SECONDS, age / 1e3));
+        TableView table = sample.table();
+        if (table != null) {
+            gauges.add(Metric.DISK_USED_BYTES, (double) table.diskBytes(), "store", "tables");
+            gauges.max(Metric.ENTITY_CACHE_BYTES, (double) table.cache().bytes());
+        }
         StatusReplies replies = sample.replies();
         if (replies == null || replies.log() == null) {
             return;
@@ -122,6 +128,17 @@ final class GroupGauges {
         if (replies != null && replies.log() != null) {
             addOwnLog(gauges, group, replies.log());
         }
+        TableView table = sample.table();
+        if (table != null) {
+            addOwnTable(gauges, group, table);
+        }
+    }
+
+    private static void addOwnTable(GaugeValues gauges, String group, TableView table) {
+        gauges.add(Metric.ENTITIES, (double) table.entities(), "group", group, "storage", table.storage());
+        gauges.add(Metric.ENTITY_BYTES, (double) table.encodedBytes(), "group", group);
+        gauges.add(Metric.ENTITY_DISK_BYTES, (double) table.diskBytes(), "group", group);
+        gauges.add(Metric.ENTITY_UNWRITTEN_BYTES, (double) table.unwrittenBytes(), "group", group);
     }
 
     /** A group gets no series for a feature that it does not use. */

@@ -3,6 +3,7 @@ package io.murmuration.actor.metrics;
 import io.murmuration.Finding;
 import io.murmuration.ReplicaRole;
 import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.TableView;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -21,4 +22,10 @@ record GroupSample(
         List<Finding.Kind> findings,
         @Nullable StatusReplies replies,
         OptionalLong snapshotAgeMillis,
-        OptionalLong backupAgeMillis) {}
+        OptionalLong backupAgeMillis) {
+
+    @Nullable
+    TableView table() {
+        return replies == null ? null : replies.table();
+    }
+}

@@ -22,6 +22,8 @@ enum Metric {
     EFFECT_ATTEMPTS("Attempts to deliver an effect that this node has started."),
     EFFECT_FAILURES("Attempts to deliver an effect that have failed or timed out on this node."),
     FOLD_EXCEPTIONS("Commands that this node, as leader, has rejected because their fold threw."),
+    ENTITY_CACHE_HITS("Blocks of entities on disk that were found in this node's cache."),
+    ENTITY_CACHE_MISSES("Blocks of entities on disk that were read from a file."),
     JOURNAL_WRITE_DURATION("Time until a replica's write is durable, including its wait in the journal's queue."),
     FSYNC_DURATION("Duration of the embedded journal's fsyncs."),
 
@@ -39,6 +41,7 @@ enum Metric {
     MAX_SNAPSHOT_AGE_SECONDS("The largest snapshot age of any replica on this node."),
     MAX_TIMER_OVERDUE_SECONDS("How overdue the earliest timer of any replica on this node is."),
     MAX_EFFECT_AGE_SECONDS("The age of the oldest undelivered effect of any replica on this node."),
+    ENTITY_CACHE_BYTES("Memory outside the heap that this node's tables on disk use."),
     DISK_USED_BYTES("Size of the files in the data directory."),
     DISK_FREE_BYTES("Space available on the data directory's file system."),
     DISK_CAPACITY_BYTES("Size of the data directory's file system."),
@@ -68,6 +71,10 @@ enum Metric {
     IDEMPOTENCY_KEYS("Idempotency keys that are retained."),
     IDEMPOTENCY_KEY_BYTES("Size of the retained idempotency keys and their replies."),
     IDEMPOTENCY_KEY_AGE_SECONDS("Elapsed log time since the oldest retained idempotency key was used."),
+    ENTITIES("Entities in the replica's table."),
+    ENTITY_BYTES("Size of the encoded entities and their keys."),
+    ENTITY_DISK_BYTES("Size of the table's files at the last snapshot; 0 for a table in the heap."),
+    ENTITY_UNWRITTEN_BYTES("Heap that changed entities take until a snapshot writes them to the table on disk."),
     MACHINE_VERSION("The active machine version.");
 
     private final String description;

@@ -182,6 +182,7 @@ public final class NodeMetrics implements Extension {
             Map<GaugeValues.Series, Double> values = gauges.asMap();
             for (BoundRegistry registry : registries.values()) {
                 try {
+                    sampler.cache().registerWith(registry);
                     registry.show(values);
                 } catch (RuntimeException | LinkageError thrown) {
                     failure = thrown;

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Takes one sample of all groups and the storage, without waiting long for any. Used by the sampling thread only. */
@@ -20,6 +21,7 @@ final class Sampler {
     private final Collection<GroupProbe> probes;
     private final @Nullable StorageProbe storage;
     private final int groupsMax;
+    private final CacheCounters cache = new CacheCounters();
 
     /** {@code probes} is a live view that other threads modify. */
     Sampler(Collection<GroupProbe> probes, @Nullable StorageProbe storage, int groupsMax) {
@@ -41,12 +43,20 @@ final class Sampler {
             replies.addAll(batch);
         }
         await(replies, FINAL_WAIT_MILLIS);
-        GaugeValues gauges =
-                GroupGauges.of(groups.stream().map(GroupProbe::sample).toList(), groupsMax);
+        List<GroupSample> samples = groups.stream().map(GroupProbe::sample).toList();
+        samples.stream()
+                .map(GroupSample::table)
+                .flatMap(Stream::ofNullable)
+                .forEach(table -> cache.advanceTo(table.cache()));
+        GaugeValues gauges = GroupGauges.of(samples, groupsMax);
         if (storage != null) {
             storage.addTo(gauges);
         }
         return gauges;
+    }
+
+    CacheCounters cache() {
+        return cache;
     }
 
     /** Not {@code allOf}, which would add a dependent to a hung request's future at every sample. */

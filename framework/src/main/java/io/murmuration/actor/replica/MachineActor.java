@@ -30,12 +30,16 @@ public final class MachineActor {
 
     /** Creates the state machine of a replica without effect handlers. */
     public static Behavior<MachineMessage> create(ReplicaContext context, Machine<?> core) {
-        return create(context, core, null);
+        return create(context, core, null, "");
     }
 
-    /** Creates the state machine of a replica. The actor owns the core and the runner from then on. */
+    /**
+     * Creates the state machine of a replica. The actor owns the core and the runner from then on.
+     *
+     * @param unreadable why the replica's table could not be loaded, or empty
+     */
     public static Behavior<MachineMessage> create(
-            ReplicaContext context, Machine<?> core, @Nullable EffectRunner effects) {
+            ReplicaContext context, Machine<?> core, @Nullable EffectRunner effects, String unreadable) {
         return Behaviors.setup(actor -> Behaviors.withTimers(timers -> Behaviors.receive(MachineMessage.class)
                 .onMessage(ReplicaRefs.class, refs -> {
                     actor.setLoggerName(MachineActor.class);
@@ -56,17 +60,20 @@ public final class MachineActor {
                     MachineDriver driver = new MachineDriver(
                             context.replica(), core, context.memory(), host, hashing, copying, effects);
                     driver.start();
-                    return running(driver, core, context.recorder());
+                    return running(driver, core, context.recorder(), unreadable);
                 })
                 .onAnyMessage(early -> Behaviors.same())
                 .build()));
     }
 
-    private static Behavior<MachineMessage> running(MachineDriver driver, Machine<?> core, GroupRecorder recorder) {
+    private static Behavior<MachineMessage> running(
+            MachineDriver driver, Machine<?> core, GroupRecorder recorder, String unreadable) {
         return Behaviors.receive(
                 (actor, message) -> {
                     if (message instanceof MachineMessage.AskStatus ask) {
-                        ask.replyTo().tell(driver.status());
+                        ask.replyTo()
+                                .tell(driver.status(
+                                        () -> NodeTables.of(actor.getSystem()).cacheUse(), unreadable));
                     } else if (!(message instanceof ReplicaRefs)) {
                         long before = core.applied().index();
                         LeaderCounts counted = driver.counts();

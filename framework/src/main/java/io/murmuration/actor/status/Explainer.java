@@ -10,6 +10,7 @@ import io.murmuration.Finding.Kind;
 import io.murmuration.ReplicaRole;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.TableView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.Health;
 import io.murmuration.core.election.Heard;
@@ -158,10 +159,14 @@ public final class Explainer {
         }
         long applied = machine.applied();
         long waits = log.commit() - applied;
+        TableView table = machine.table();
         if (!machine.hasState()) {
-            own(
-                    Kind.NOT_APPLIED,
-                    StatusReplies.NO_STATE + (replies.trouble().isEmpty() ? "" : " " + replies.restartNotice()));
+            own(Kind.NOT_APPLIED, replies.whyNoState() + restartNotice());
+        } else if (table != null && table.full() && machine.paused()) {
+            // Each wait may be short, while the gap grows from one to the next.
+            if (waits >= BEHIND_ENTRIES || (waits > 0 && election.health().fold() >= replies.timeoutNanos())) {
+                own(Kind.NOT_APPLIED, TableExplainer.waitsForSnapshot(table, applied, log.commit()) + restartNotice());
+            }
         } else if (machine.managed().waits().copyingMillis() >= 0) {
             copying(machine.managed().waits().copyingMillis() * 1_000_000, log);
         } else if (machine.paused() && waits > 0 && election.health().fold() >= replies.timeoutNanos()) {
@@ -179,20 +184,27 @@ public final class Explainer {
                     String.format(
                             Locale.ROOT,
                             "Index %,d is committed, but this node has applied nothing after index %,d for %s: a fold"
-                                    + " or a read is stuck. Take a thread dump of this process.",
+                                    + " or a read is stuck. Take a thread dump of this process.%s",
                             log.commit(),
                             applied,
-                            seconds(election.health().fold())));
+                            seconds(election.health().fold()),
+                            TableExplainer.slowFolds(table)));
         } else if (waits >= BEHIND_ENTRIES) {
             own(
                     Kind.NOT_APPLIED,
                     String.format(
                             Locale.ROOT,
                             "This node has applied %,d of %,d committed entries and is catching up. Wait; if the gap"
-                                    + " grows, its folds are too slow for the load.",
+                                    + " grows, its folds are too slow for the load.%s%s",
                             applied,
-                            log.commit()));
+                            log.commit(),
+                            TableExplainer.slowFolds(table),
+                            table == null ? "" : restartNotice()));
         }
+    }
+
+    private String restartNotice() {
+        return replies.trouble().isEmpty() ? "" : " " + replies.restartNotice();
     }
 
     private void copying(long nanos, LogView log) {
@@ -242,9 +254,10 @@ public final class Explainer {
                         Locale.ROOT,
                         "This node's snapshot at index %,d was not kept: %s. Nothing is lost, because the log is"
                                 + " kept, but the group refuses commands once the log reaches"
-                                + " murmuration.log-bytes-max.",
+                                + " murmuration.log-bytes-max.%s",
                         failure.index(),
-                        failure.why()));
+                        failure.why(),
+                        TableExplainer.largeSnapshots(replies.table())));
     }
 
     /** Reports a snapshot that this node is downloading or installing. */
@@ -306,7 +319,8 @@ public final class Explainer {
             group(
                     Kind.NOT_ANSWERED,
                     waiting + "this leader folds commands in a dry run before it logs them, and some are queued. If"
-                            + " nothing else is reported, the folds are too slow for the load.");
+                            + " nothing else is reported, the folds are too slow for the load."
+                            + TableExplainer.slowFolds(replies.table()));
         } else if (asked != null) {
             group(
                     Kind.NOT_ANSWERED,
@@ -429,7 +443,7 @@ public final class Explainer {
                         log.last().index(),
                         log.commit(),
                         machine == null ? "an unknown index" : String.format(Locale.ROOT, "%,d", machine.applied()),
-                        activation(log.leading()));
+                        TableExplainer.size(replies.table()) + activation(log.leading()));
     }
 
     /** Not a finding: an upgrade may be in progress, or an operator may hold the activation back. */

@@ -3,6 +3,7 @@ package io.murmuration.actor.status;
 import io.murmuration.Explanation;
 import io.murmuration.Status;
 import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.TableView;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.election.View;
 import io.murmuration.core.model.EntryId;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param quiescent whether the group is quiescent on this node
  * @param terms the retained log in runs of one term, oldest first
  * @param hears the contact with each other member, sorted by name
+ * @param table the replica's entities, or null
  */
 public record ReplicaView(
         Status status,
@@ -26,7 +28,8 @@ public record ReplicaView(
         boolean quiescent,
         Duration electionTimeout,
         List<TermRun> terms,
-        List<Contact> hears) {
+        List<Contact> hears,
+        @Nullable TableView table) {
 
     /** Without a leader, a voter asks the others for their votes at least this often, in election timeouts. */
     private static final int CAMPAIGN_TIMEOUTS = 2;
@@ -58,7 +61,8 @@ public record ReplicaView(
                 replies.contacts().quiescent(),
                 Duration.ofNanos(replies.timeoutNanos()),
                 runs(replies.termStarts(), status.last()),
-                hears);
+                hears,
+                replies.table());
     }
 
     private static List<TermRun> runs(List<EntryId> starts, long last) {

@@ -1,0 +1,46 @@
+package io.murmuration.actor;
+
+import io.murmuration.actor.table.TableEngine.CacheUse;
+import io.murmuration.core.apply.entities.Backing;
+import io.murmuration.core.apply.entities.RowTable;
+import java.util.function.Supplier;
+
+/**
+ * Describes a replica's table of entities, for metrics, {@code explain()} and the console. In the heap, it has only
+ * {@code entities} and {@code encodedBytes}.
+ *
+ * @param encodedBytes the size of the keys and entities in a backup
+ * @param diskBytes the size of the table's files as of the last snapshot
+ * @param unwrittenBytes the heap that changes take until a snapshot writes them
+ * @param full whether those changes have reached their limit
+ * @param cache the cache that all tables of the node share
+ */
+public record TableView(
+        boolean onDisk,
+        long entities,
+        long encodedBytes,
+        long diskBytes,
+        long unwrittenBytes,
+        boolean full,
+        CacheUse cache) {
+
+    /** Describes a table without blocking. {@code cache} is called only for a table on disk. */
+    public static TableView of(RowTable table, Supplier<CacheUse> cache) {
+        Backing disk = table.backing();
+        return disk == null
+                ? new TableView(false, table.size(), table.rowBytes(), 0, 0, false, CacheUse.NONE)
+                : new TableView(
+                        true,
+                        table.size(),
+                        table.rowBytes(),
+                        disk.diskBytes(),
+                        table.changesBytes(),
+                        table.isFull(),
+                        cache.get());
+    }
+
+    /** The value of {@code murmuration.entities.storage}. */
+    public String storage() {
+        return onDisk ? "disk" : "heap";
+    }
+}

@@ -1,0 +1,83 @@
+package io.murmuration.actor.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.Explanation;
+import io.murmuration.Finding;
+import io.murmuration.Finding.Kind;
+import io.murmuration.actor.StatusPart;
+import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.TableView;
+import io.murmuration.actor.table.TableEngine.CacheUse;
+import io.murmuration.core.apply.leader.ManagedView;
+import io.murmuration.core.snapshot.SnapshotsView;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TableExplainerTest {
+
+    private static final TableView HEAP = new TableView(false, 1, 200, 0, 0, false, CacheUse.NONE);
+
+    private final Situation situation = Situation.following();
+
+    private static TableView disk(boolean full) {
+        return new TableView(true, 10_000, 2_000_000, 900_000, 4_096, full, new CacheUse(1_999, 1, 50));
+    }
+
+    private Explanation explained(TableView table) {
+        StatusReplies replies = situation.replies();
+        return Explainer.explain(replies.with(new StatusPart.OfMachine(
+                replies.machine().applied(), 0, true, table.full(), ManagedView.EMPTY, table, "")));
+    }
+
+    private String message(TableView table, Kind kind) {
+        List<Finding> findings = explained(table).findings();
+        assertThat(findings).extracting(Finding::kind).containsExactly(kind);
+        return findings.get(0).message();
+    }
+
+    @Test
+    void theSummaryGivesTheSizeAndTheCacheHits() {
+        assertThat(explained(HEAP).summary()).endsWith("up to 1. Its table in the heap holds 1 entity in 200 bytes.");
+        assertThat(explained(disk(false)).summary())
+                .endsWith("Its table on disk holds 10,000 entities in 2,000,000 bytes, with 900,000 bytes of files and"
+                        + " 4,096 of unwritten changes. This node's cache has served 99 % of 2,000 reads.");
+        assertThat(explained(disk(false)).findings()).isEmpty();
+    }
+
+    @Test
+    void aWaitForTheTablesSnapshotIsReportedOnceItLasts() {
+        situation.foldHangs = true;
+        situation.proposes(2, 8);
+        assertThat(explained(disk(true)).findings()).isEmpty();
+
+        // The state machine answers its health probes while it waits.
+        for (int i = 0; i < 20; i++) {
+            situation.election.machinePulse(1, situation.now);
+            situation.runs(Situation.T.dividedBy(10));
+        }
+
+        assertThat(message(disk(true), Kind.NOT_APPLIED))
+                .contains("applied 1 of 3", "waits for a snapshot", "(4,096 bytes)", "murmuration.entities.memory-max")
+                .doesNotContain("mutable");
+    }
+
+    @Test
+    void aLargeGapNamesTheDiskOnlyIfTheTableIsOnIt() {
+        situation.foldHangs = true;
+        situation.proposes(1_500, 8);
+        situation.runs(Situation.T.dividedBy(2));
+
+        assertThat(message(disk(true), Kind.NOT_APPLIED)).contains("waits for a snapshot");
+        assertThat(message(disk(false), Kind.NOT_APPLIED)).contains("is catching up", "not in the cache");
+        assertThat(message(HEAP, Kind.NOT_APPLIED)).endsWith("too slow for the load.");
+    }
+
+    @Test
+    void aFailedSnapshotOfATableInTheHeapNamesTheOtherStorage() {
+        situation.snapshots = new SnapshotsView(null, List.of(), new SnapshotsView.Failure(1, "it is too large"));
+
+        assertThat(message(HEAP, Kind.SNAPSHOT_FAILED)).contains("murmuration.entities.storage = disk");
+        assertThat(message(disk(false), Kind.SNAPSHOT_FAILED)).endsWith("murmuration.log-bytes-max.");
+    }
+}
