@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -196,8 +197,9 @@ public interface GatewayMessage {
      *
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
+     * @param progress receives the progress of tables of entities, on the Gateway's thread
      */
-    record Verify(long askedAt, long deadline, PendingResult outcome) implements Asked {}
+    record Verify(long askedAt, long deadline, PendingResult outcome, Consumer<String> progress) implements Asked {}
 
     /** Makes a client look for its group until the deadline. The outcome is whether it has found it by now. */
     record FindGroup(long askedAt, long deadline, PendingResult outcome) implements Asked {}

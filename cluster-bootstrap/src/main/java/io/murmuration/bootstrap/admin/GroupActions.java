@@ -21,9 +21,11 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out one admin request on one replica. */
@@ -111,10 +113,7 @@ final class GroupActions {
         return switch (action) {
             case "snapshot" -> work(snapshot(), "Writing the snapshot.");
             case "reseed" -> work(reseed(), "Fetching another member's state.");
-            case "verify" ->
-                work(
-                        replica.admin().verify(deadline.remaining()).thenApply(Documents::comparison),
-                        "Waiting for the members to hash their states.");
+            case "verify" -> verify();
             case "backup" ->
                 work(
                         backups.take(() -> withLeader(status -> replica.admin().backup(deadline.remaining()))),
@@ -128,11 +127,28 @@ final class GroupActions {
         };
     }
 
-    /** The progress is the replica's problem, if it has one. */
+    private Operations.Work verify() {
+        AtomicReference<String> latest = new AtomicReference<>("");
+        return work(
+                ((GatewayReplica<?>) replica)
+                        .verify(deadline.remaining(), latest::set)
+                        .thenApply(Documents::comparison),
+                () -> {
+                    String hashed = String.valueOf(latest.get());
+                    return "Waiting for the members to hash their states"
+                            + (hashed.isEmpty() ? "." : ": " + hashed + ".");
+                });
+    }
+
     private Operations.Work work(CompletionStage<ObjectNode> result, String activity) {
+        return work(result, () -> activity);
+    }
+
+    /** The progress is the replica's problem, if it has one. */
+    private Operations.Work work(CompletionStage<ObjectNode> result, Supplier<String> activity) {
         return new Operations.Work(
                 result,
-                () -> replica.status().thenApply(status -> Objects.requireNonNullElse(status.problem(), activity)));
+                () -> replica.status().thenApply(status -> Objects.requireNonNullElseGet(status.problem(), activity)));
     }
 
     private ObjectNode result() {

@@ -14,16 +14,24 @@ import picocli.CommandLine.Command;
 @Command(
         name = "verify",
         description = "Compares a hash of every member's whole state at one index. Exits with 1 if a member differs or"
-                + " does not answer. The default timeout is 5m.")
+                + " does not answer. The default timeout is 5m, and 1m more for each million entities.")
 public final class VerifyCommand extends RemoteCommand {
+    private long entities;
+
     @Override
     protected Duration defaultTimeout() {
-        return Duration.ofMinutes(5);
+        return timeoutFor(entities);
+    }
+
+    /** Each member reads and decodes every entity. A node accepts a timeout of up to a day. */
+    static Duration timeoutFor(long entities) {
+        return Duration.ofMinutes(Math.min(Duration.ofDays(1).toMinutes(), 5 + entities / 1_000_000));
     }
 
     @Override
     public Integer call() {
         Target target = locate(connection.open());
+        entities = target.status().path("entities").path("count").asLong();
         ObjectNode result = run(target.node(), target.path("verify"), Output.object());
         List<String> differing =
                 result.path("differing").valueStream().map(JsonNode::asText).toList();

@@ -49,7 +49,8 @@ public final class VerifyDriver {
         String whyDown();
     }
 
-    private record Running(HashCollector core, long deadline, Consumer<HashCollector.Result> done) {}
+    private record Running(
+            HashCollector core, long deadline, Consumer<String> progress, Consumer<HashCollector.Result> done) {}
 
     private final String node;
     private final long tickNanos;
@@ -69,11 +70,21 @@ public final class VerifyDriver {
 
     /** Starts a comparison with a random id. {@code done} is called once, at most one tick after the deadline. */
     public void start(UUID id, Collection<String> contacts, long deadline, Consumer<HashCollector.Result> done) {
+        start(id, contacts, deadline, progress -> {}, done);
+    }
+
+    /** Also passes {@link HashCollector#progress} on at each tick. */
+    public void start(
+            UUID id,
+            Collection<String> contacts,
+            long deadline,
+            Consumer<String> progress,
+            Consumer<HashCollector.Result> done) {
         UUID group = host.groupId();
         Peer self = new Peer(node, id);
         HashCollector core = new HashCollector(
                 id, contacts, tickNanos, (to, body) -> host.toGateway(to, new Wire(group, self, body)));
-        running.put(id, new Running(core, deadline, done));
+        running.put(id, new Running(core, deadline, progress, done));
         core.start();
         tickLater();
     }
@@ -85,6 +96,7 @@ public final class VerifyDriver {
             boolean overdue = host.nanos() - comparison.deadline() >= 0;
             if (!overdue) {
                 comparison.core().tick();
+                comparison.progress().accept(comparison.core().progress());
             }
             if (overdue || comparison.core().isComplete()) {
                 finish(each.getKey(), comparison);

@@ -232,8 +232,8 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     }
 
     private void take(Asked asked, long now) {
-        if (asked instanceof GatewayMessage.Verify) {
-            verifier.start(asked.deadline(), asked.outcome());
+        if (asked instanceof GatewayMessage.Verify verify) {
+            verifier.start(verify.deadline(), verify.outcome(), verify.progress());
             return;
         }
         if (asked instanceof GatewayMessage.Await await) {

@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.NotUsed;
@@ -240,8 +241,13 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
 
     @Override
     public CompletionStage<StateComparison> verify(Duration timeout) {
+        return verify(timeout, progress -> {});
+    }
+
+    /** {@code progress} must not block. It receives how far the members are with their entities, or an empty text. */
+    public CompletionStage<StateComparison> verify(Duration timeout, Consumer<String> progress) {
         return submitter.call(
-                timeout, call -> new GatewayMessage.Verify(call.askedAt(), call.deadline(), call.outcome()));
+                timeout, call -> new GatewayMessage.Verify(call.askedAt(), call.deadline(), call.outcome(), progress));
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -77,7 +78,7 @@ final class GatewayVerifier implements VerifyDriver.Host {
         }
     }
 
-    void start(long deadline, PendingResult caller) {
+    void start(long deadline, PendingResult caller, Consumer<String> progress) {
         if (groupId() == null) {
             fail(
                     caller,
@@ -94,7 +95,7 @@ final class GatewayVerifier implements VerifyDriver.Host {
             Set<String> contacts = new TreeSet<>(members);
             contacts.add(settings.node());
             callers.add(caller);
-            driver.start(UUID.randomUUID(), contacts, deadline, result -> {
+            driver.start(UUID.randomUUID(), contacts, deadline, progress, result -> {
                 callers.remove(caller);
                 StateComparison comparison =
                         new StateComparison(group, result.index(), result.hashes(), result.unanswered());

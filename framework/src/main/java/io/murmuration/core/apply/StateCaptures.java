@@ -8,6 +8,7 @@ import io.murmuration.core.model.MachineRpc.HashWanted;
 import io.murmuration.core.model.Peer;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ final class StateCaptures {
     private final Map<UUID, Capture> captures = new LinkedHashMap<>();
 
     private boolean jobRuns;
+
+    /** The entities that the running job hashes. */
+    private @Nullable EntityHash jobEntities;
 
     private static final class Capture {
         final String requester;
@@ -124,6 +128,7 @@ final class StateCaptures {
     /** The job has ended. If it was cancelled, no capture is waiting for it. */
     void hashed(HashJob.Result result, List<Effect> out) {
         jobRuns = false;
+        jobEntities = null;
         for (Capture capture : captures.values()) {
             if (capture.isInJob()) {
                 capture.stage = result.stage();
@@ -178,6 +183,7 @@ final class StateCaptures {
             Image<?> image = capture.image;
             if (image != null && job == null) {
                 job = new HashJob(image, capture.wanted.pause(), codec, capture.entities);
+                jobEntities = capture.entities;
                 capture.entities = null;
                 jobRuns = true;
                 out.add(new Effect.Hash(job));
@@ -196,9 +202,18 @@ final class StateCaptures {
         List<String> members =
                 appliedState.members().reachable().stream().map(Peer::node).toList();
         HashWanted wanted = capture.wanted;
+        String detail = stage == Stage.HASHING ? progress(capture) : capture.detail;
         long applied = appliedState.applied().index();
         out.add(new Effect.ReportHash(
                 capture.requester,
-                new HashReport(wanted.comparison(), wanted.attempt(), stage, capture.detail, applied, members)));
+                new HashReport(wanted.comparison(), wanted.attempt(), stage, detail, applied, members)));
+    }
+
+    /** A capture that waits for its job has hashed none of its entities. */
+    private String progress(Capture capture) {
+        EntityHash entities = capture.isInJob() ? jobEntities : capture.entities;
+        return entities == null
+                ? ""
+                : String.format(Locale.ROOT, "%,d of %,d entities", entities.hashed(), entities.size());
     }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -81,6 +82,11 @@ public final class HashCollector {
             return report != null && report.stage() == stage;
         }
 
+        /** How much of its table it has hashed; empty unless it is hashing one. */
+        String progress() {
+            return report != null && report.stage() == Stage.HASHING ? report.detail() : "";
+        }
+
         boolean isAbsent() {
             return refusal != null || silentTicks >= SILENT_TICKS;
         }
@@ -146,6 +152,17 @@ public final class HashCollector {
     /** {@return whether every member has sent its hash, or is known not to} */
     public boolean isComplete() {
         return members().allMatch(node -> node.isAt(Stage.HASHED) || node.isAt(Stage.FAILED) || node.isAbsent());
+    }
+
+    /** {@return how far each member is that is hashing a table of entities; empty if none is} */
+    public String progress() {
+        StringJoiner progress = new StringJoiner("; ");
+        nodes.forEach((name, node) -> {
+            if (!node.isAbsent() && !node.progress().isEmpty()) {
+                progress.add(name + " has hashed " + node.progress());
+            }
+        });
+        return progress.toString();
     }
 
     /** Ends the comparison, complete or not, and lets the members drop their captures. */
@@ -266,7 +283,9 @@ public final class HashCollector {
                         : String.format(
                                 Locale.ROOT, "It has applied only index %,d of %,d.%s", node.applied, index(), retry);
             case PASSED -> "It passed the index before the request arrived, or skipped it with a snapshot." + retry;
-            case HASHING, MUTABLE, HASHED -> "It was still hashing its state." + retry;
+            case HASHING, MUTABLE, HASHED ->
+                "It was still hashing its state" + (node.progress().isEmpty() ? "." : " (" + node.progress() + ").")
+                        + retry;
             case FAILED -> Objects.requireNonNull(report).detail();
         };
     }

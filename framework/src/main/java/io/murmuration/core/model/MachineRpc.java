@@ -45,7 +45,8 @@ public sealed interface MachineRpc extends Rpc {
      * Answers a {@link HashWanted}, and reports its progress.
      *
      * @param stage how far the member is
-     * @param detail the hash if the stage is {@code HASHED}, the reason if it is {@code FAILED}, and otherwise empty
+     * @param detail the hash if the stage is {@code HASHED}, the reason if it is {@code FAILED}, the progress of a
+     *     table of entities if it is {@code HASHING}, and otherwise empty
      * @param applied the member's last applied index
      * @param members the nodes of the voters and learners at that index
      */
