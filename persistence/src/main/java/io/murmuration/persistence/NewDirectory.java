@@ -3,6 +3,7 @@ package io.murmuration.persistence;
 import io.murmuration.persistence.directory.DataDirectory;
 import io.murmuration.persistence.directory.Identity;
 import io.murmuration.persistence.directory.Storage;
+import io.murmuration.persistence.directory.TableFolder;
 import io.murmuration.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,12 +23,16 @@ final class NewDirectory {
     /** The subdirectories that this attempt creates. The others may be mount points or links, and must stay. */
     private final List<Path> created = new ArrayList<>();
 
+    /** Likewise, the directories of groups in {@code tables} that this attempt has found. */
+    private final List<Path> foundGroups;
+
     /** Changes nothing, and throws unless the directory is missing, empty or left by an interrupted attempt. */
     NewDirectory(Disk disk, Path folder) throws IOException {
         this.disk = disk;
         this.folder = folder;
         this.marker = folder.resolve(Storage.INCOMPLETE_FILE);
         this.existed = disk.exists(folder);
+        this.foundGroups = TableFolder.groups(disk, folder);
         for (String name : DataDirectory.SUBFOLDERS) {
             if (!disk.exists(folder.resolve(name))) {
                 created.add(folder.resolve(name));
@@ -69,6 +74,11 @@ final class NewDirectory {
     /** Removes everything that this attempt has created. */
     void abandon() throws IOException {
         clear();
+        for (Path group : TableFolder.groups(disk, folder)) {
+            if (!foundGroups.contains(group)) {
+                disk.delete(group);
+            }
+        }
         for (Path subfolder : created) {
             if (disk.isFolder(subfolder)) {
                 disk.delete(subfolder);
@@ -90,6 +100,9 @@ final class NewDirectory {
             if (disk.isFolder(folder.resolve(name))) {
                 disk.forceFolder(folder.resolve(name));
             }
+        }
+        for (Path group : TableFolder.groups(disk, folder)) {
+            disk.forceFolder(group);
         }
         if (disk.exists(folder.resolve(Identity.FILE))) {
             disk.delete(folder.resolve(Identity.FILE));

@@ -2,8 +2,10 @@ package io.murmuration.persistence;
 
 import io.murmuration.persistence.JournalInspection.Event;
 import io.murmuration.persistence.directory.Storage;
+import io.murmuration.persistence.directory.TableFolder;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
+import io.murmuration.persistence.disk.FileOutput;
 import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.persistence.journal.AtomicAppend;
 import io.murmuration.persistence.journal.EventBytes;
@@ -38,6 +40,7 @@ public final class OfflineStorage implements AutoCloseable {
             JournalSettings.of(JournalSettings.SEGMENT_BYTES_DEFAULT, JournalSettings.QUEUE_BYTES_DEFAULT);
 
     private final Disk disk;
+    private final Path folder;
     private final Storage storage;
     private @Nullable NewDirectory incomplete;
 
@@ -53,8 +56,9 @@ public final class OfflineStorage implements AutoCloseable {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    private OfflineStorage(Disk disk, Storage storage, @Nullable NewDirectory incomplete) {
+    private OfflineStorage(Disk disk, Path folder, Storage storage, @Nullable NewDirectory incomplete) {
         this.disk = disk;
+        this.folder = folder.toAbsolutePath().normalize();
         this.storage = storage;
         this.incomplete = incomplete;
     }
@@ -69,7 +73,7 @@ public final class OfflineStorage implements AutoCloseable {
      */
     public static OfflineStorage open(Path folder, String node) {
         Disk disk = MurmurationStorage.disks.apply(new LocalDisk());
-        return new OfflineStorage(disk, Storage.open(disk, folder, node, SETTINGS), null);
+        return new OfflineStorage(disk, folder, Storage.open(disk, folder, node, SETTINGS), null);
     }
 
     /**
@@ -102,7 +106,8 @@ public final class OfflineStorage implements AutoCloseable {
         Closeable lock = disk.lock(absolute.resolve(Storage.LOCK_FILE));
         try {
             directory.begin();
-            return new OfflineStorage(disk, Storage.openLocked(disk, absolute, node, SETTINGS, lock), directory);
+            return new OfflineStorage(
+                    disk, folder, Storage.openLocked(disk, absolute, node, SETTINGS, lock), directory);
         } catch (IOException | RuntimeException e) {
             DiskIo.closeAfter(e, lock);
             throw e;
@@ -181,6 +186,21 @@ public final class OfflineStorage implements AutoCloseable {
             content.writeTo(out);
             out.finish();
         });
+    }
+
+    /**
+     * Stores the entities of a group as {@code tables/GROUP/ID.rows}, in place of any earlier file of that name. The
+     * group's replica deletes the file once none of its snapshots names it.
+     *
+     * @param group the group's name
+     * @param id the file's id
+     * @param content writes the file
+     * @throws IOException if the content or the disk fails
+     * @throws StorageException if the name is not that of a group
+     * @since 0.3.0
+     */
+    public void saveRows(String group, UUID id, Content content) throws IOException {
+        TableFolder.saveRows(disk, folder, group, id, file -> content.writeTo(new FileOutput(file)));
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.persistence.directory.Identity;
 import io.murmuration.persistence.directory.Storage;
+import io.murmuration.persistence.directory.TableFolder;
 import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.persistence.journal.JournalFixture;
 import io.murmuration.persistence.journal.SegmentId;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +49,8 @@ final class VolumeEntriesTest {
             "._0000000000000000001.wal",
             "._a@1.snapshot",
             "._unfinished.tmp");
+    private static final String ID = "00000000-0000-0000-0000-000000000001";
+
     private static final byte[] APPLE_DOUBLE = {0, 5, 0x16, 7, 0, 2, 0, 0};
 
     @TempDir
@@ -103,6 +107,7 @@ final class VolumeEntriesTest {
 
         try (OfflineStorage interrupted = restore()) {
             interrupted.saveSnapshot("stale", 1, 1, out -> out.write(1));
+            interrupted.saveRows("stale", UUID.randomUUID(), out -> out.write(1));
             interrupted.complete();
         }
         Files.createFile(folder.resolve(Storage.INCOMPLETE_FILE));
@@ -116,17 +121,27 @@ final class VolumeEntriesTest {
             assertThat(storage.snapshots().load("a", SnapshotRange.upTo(1))).isPresent();
             assertThat(storage.snapshots().load("stale", SnapshotRange.upTo(1))).isEmpty();
         }
+        assertThat(TableFolder.entries(new LocalDisk(), folder))
+                .containsExactly(folder.resolve("tables/a/" + ID + ".rows"));
         assertThat(entries).allMatch(Files::exists);
     }
 
-    @Test
-    void aFailedRestoreKeepsALinkToAVolume(@TempDir Path volume) throws Exception {
-        Path link = Files.createSymbolicLink(folder.resolve("journal"), volume);
+    @ParameterizedTest
+    @ValueSource(strings = {"journal", "tables"})
+    void aFailedRestoreKeepsALinkToAVolume(String name, @TempDir Path volume) throws Exception {
+        Path link = Files.createSymbolicLink(folder.resolve(name), volume);
 
         restore().close();
 
         assertThat(tree()).containsExactly(folder, link);
         assertThat(volume).isEmptyDirectory();
+    }
+
+    @Test
+    void aFailedRestoreRemovesTheTablesThatItCreated() throws Exception {
+        restore().close();
+
+        assertThat(tree()).containsExactly(folder);
     }
 
     @Test
@@ -156,9 +171,18 @@ final class VolumeEntriesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"notes.txt", "journal/notes.txt", "snapshots/a@1.snapshot"})
+    @ValueSource(
+            strings = {
+                "notes.txt",
+                "journal/notes.txt",
+                "snapshots/a@1.snapshot",
+                "tables/notes.txt",
+                "tables/g/" + ID + ".rows",
+                "tables/g/" + ID + ".checkpoint"
+            })
     void aRestoreNamesTheFileThatIsInItsWay(String name) throws Exception {
         mountVolumes();
+        Files.createDirectories(folder.resolve(name).getParent());
         Path file = Files.createFile(folder.resolve(name));
 
         assertThatThrownBy(this::restore).hasMessageContaining("not empty: it holds " + name + ".");
@@ -168,6 +192,7 @@ final class VolumeEntriesTest {
     private OfflineStorage restore() throws IOException {
         OfflineStorage storage = OfflineStorage.create(folder, "n1");
         storage.saveSnapshot("a", 1, 1, out -> out.write(1));
+        storage.saveRows("a", UUID.fromString(ID), out -> out.write(1));
         return storage;
     }
 
@@ -179,7 +204,8 @@ final class VolumeEntriesTest {
 
     private List<Path> mountVolumes() throws IOException {
         List<Path> entries = new ArrayList<>();
-        for (Path volume : List.of(folder, folder.resolve("journal"), folder.resolve("snapshots"))) {
+        for (Path volume :
+                List.of(folder, folder.resolve("journal"), folder.resolve("snapshots"), folder.resolve("tables"))) {
             for (String name : DIRECTORIES) {
                 entries.add(Files.createDirectories(volume.resolve(name).resolve("inside")));
             }

@@ -7,6 +7,7 @@ import io.murmuration.actor.table.TableDirectory;
 import io.murmuration.actor.table.TableEngine;
 import io.murmuration.actor.table.TableFiles;
 import io.murmuration.persistence.MurmurationStorage;
+import io.murmuration.persistence.directory.TableFolder;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
@@ -110,7 +111,7 @@ public final class NodeTables implements Extension {
 
     private TableDirectory next(String group) {
         Path path = Path.of(config.getString("murmuration.data-dir"))
-                .resolve("tables")
+                .resolve(TableFolder.NAME)
                 .resolve(group);
         synchronized (directories) {
             TableDirectory next = new TableDirectory(path, this::engine, directories.get(group));

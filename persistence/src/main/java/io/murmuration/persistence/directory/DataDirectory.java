@@ -15,7 +15,8 @@ import java.util.List;
  * subdirectories may be a mount point or a link, and {@linkplain VolumeEntries the volume's entries} never count.
  */
 public final class DataDirectory {
-    public static final List<String> SUBFOLDERS = List.of(Storage.JOURNAL_FOLDER, Storage.SNAPSHOT_FOLDER);
+    public static final List<String> SUBFOLDERS =
+            List.of(Storage.JOURNAL_FOLDER, Storage.SNAPSHOT_FOLDER, TableFolder.NAME);
 
     private DataDirectory() {}
 
@@ -32,10 +33,13 @@ public final class DataDirectory {
         }
         list(disk, folder.resolve(Storage.SNAPSHOT_FOLDER))
                 .forEach(name -> names.add(Storage.SNAPSHOT_FOLDER + "/" + name));
+        list(disk, folder.resolve(TableFolder.NAME)).forEach(name -> names.add(TableFolder.NAME + "/" + name));
+        TableFolder.entries(disk, folder)
+                .forEach(entry -> names.add(folder.relativize(entry).toString()));
         return names;
     }
 
-    /** Lists the segments and snapshots, finished or not. No other file in the subdirectories may be deleted. */
+    /** Lists the segments, snapshots and files of entities, finished or not. A restore may delete nothing else. */
     public static List<Path> dataFiles(Disk disk, Path folder) throws IOException {
         List<Path> files = new ArrayList<>();
         Path journal = folder.resolve(Storage.JOURNAL_FOLDER);
@@ -47,6 +51,11 @@ public final class DataDirectory {
         for (String name : list(disk, snapshots)) {
             if (SnapshotFolder.Name.of(name) != null || name.endsWith(SnapshotFolder.UNFINISHED_SUFFIX)) {
                 files.add(snapshots.resolve(name));
+            }
+        }
+        for (Path entry : TableFolder.entries(disk, folder)) {
+            if (!disk.isFolder(entry)) {
+                files.add(entry);
             }
         }
         return files;
