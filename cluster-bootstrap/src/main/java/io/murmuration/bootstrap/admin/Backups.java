@@ -25,8 +25,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Holds backups in memory from the time they are taken until they are downloaded. Their number is bounded, and one
- * whose download does not start or stalls is dropped. Thread-safe.
+ * Holds backups from the time they are taken until they are downloaded. Their number is bounded, and one whose download
+ * does not start or stalls is dropped. A download that keeps moving has no limit on its size or duration. Thread-safe.
  */
 final class Backups {
     static final int HELD_MAX = 2;

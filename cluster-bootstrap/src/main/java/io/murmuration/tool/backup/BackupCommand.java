@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -198,7 +199,8 @@ public final class BackupCommand extends RemoteCommand {
                     taken,
                     partial,
                     timeout().minus(elapsed()),
-                    size -> progress(String.format(Locale.ROOT, "Received %,d of %,d bytes.", size, bytes)));
+                    size -> progress(String.format(Locale.ROOT, "Received %,d of %,d bytes.", size, bytes)),
+                    new ByteProgress(this::progress));
         } catch (CommandException failure) {
             throw notWritten(failure);
         }

@@ -1,14 +1,16 @@
 package io.murmuration.tool.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.Backup;
 import io.murmuration.BackupInfo;
+import io.murmuration.actor.format.BackupFormat;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
 import io.murmuration.tool.client.RemoteCommand;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,10 +27,17 @@ final class BackupFiles {
      * Downloads a backup into an empty file, verifies it and fsyncs it.
      *
      * @param taken the node's response to the request for the backup
+     * @param progress receives the size of the file every second
+     * @param checked reports on the verification
      * @throws IOException if the local disk is at fault
      */
     static BackupInfo download(
-            RemoteCommand.Target source, ObjectNode taken, Path file, Duration timeout, LongConsumer progress)
+            RemoteCommand.Target source,
+            ObjectNode taken,
+            Path file,
+            Duration timeout,
+            LongConsumer progress,
+            ByteProgress checked)
             throws IOException {
         long bytes = taken.path("bytes").asLong();
         try {
@@ -42,7 +51,8 @@ final class BackupFiles {
         }
         BackupInfo info;
         try {
-            info = Backup.check(file);
+            info = BackupFormat.read(
+                    file, checked.counting("Checking group " + source.group(), bytes, OutputStream.nullOutputStream()));
             if (!info.group().equals(source.group())
                     || info.index() != taken.path("index").asLong()) {
                 throw new IOException("It is not the backup that was requested.");

@@ -8,6 +8,8 @@ import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.RestorePoint;
+import io.murmuration.core.model.table.TablePrefix;
+import io.murmuration.tool.cli.ByteProgress;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,28 +20,43 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
-/** A backup file whose checksums have been verified. */
-public record BackupSource(Path file, BackupInfo info, SnapshotHead head, long snapshotBytes) {
+/**
+ * A backup file whose checksums have been verified.
+ *
+ * @param table the first fields of its snapshot if that has entities, otherwise null
+ */
+public record BackupSource(
+        Path file,
+        BackupInfo info,
+        SnapshotHead head,
+        long snapshotBytes,
+        @Nullable TablePrefix table) {
     /** Reads the whole file. */
-    public static BackupSource check(Path file) throws IOException {
+    public static BackupSource check(Path file, ByteProgress progress) throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file)) {
             throw new IOException(file + " is not a regular file. A backup is read twice, so save it to a file first.");
         }
         Beginning snapshot = new Beginning();
-        BackupInfo info = BackupFormat.read(file, snapshot);
+        BackupInfo info = BackupFormat.read(
+                file, progress.counting("Checking " + file, file.toFile().length(), snapshot));
         try {
-            SnapshotHead head = StoredForms.snapshotHead(ByteBuffer.wrap(snapshot.kept.toByteArray()));
-            return new BackupSource(file, info, head, snapshot.bytes);
+            ByteBuffer beginning = ByteBuffer.wrap(snapshot.kept.toByteArray());
+            TablePrefix table = TablePrefix.of(beginning);
+            if (table != null && (!table.source().isEmpty() || table.snapshotBytes() != snapshot.bytes)) {
+                throw new IOException(file + " does not hold the entities that it lists. Use another backup.");
+            }
+            return new BackupSource(file, info, StoredForms.snapshotHead(beginning), snapshot.bytes, table);
         } catch (CodecException e) {
             throw new IOException(file + " cannot be restored by this build: " + e.getMessage(), e);
         }
     }
 
     /** Reads one file of a sharded service's backup, which must be the one that the manifest lists. */
-    public static BackupSource checkListed(Path directory, BackupManifest manifest, BackupInfo listed)
-            throws IOException {
-        BackupSource backup = check(BackupManifest.file(directory, manifest.id(), listed.group()));
+    public static BackupSource checkListed(
+            Path directory, BackupManifest manifest, BackupInfo listed, ByteProgress progress) throws IOException {
+        BackupSource backup = check(BackupManifest.file(directory, manifest.id(), listed.group()), progress);
         if (!backup.info().equals(listed)) {
             throw new IOException(backup.file() + " does not belong here: it holds " + describe(backup.info())
                     + ", but the manifest lists " + describe(listed) + ". Copy the whole directory again.");

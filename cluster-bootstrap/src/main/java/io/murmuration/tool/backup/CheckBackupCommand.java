@@ -3,6 +3,8 @@ package io.murmuration.tool.backup;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
+import io.murmuration.core.model.table.TablePrefix;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -33,6 +35,8 @@ public final class CheckBackupCommand implements Callable<Integer> {
 
     @Mixin
     private Output output;
+
+    private final ByteProgress progress = new ByteProgress(line -> output.progress(line));
 
     @Override
     public Integer call() {
@@ -67,22 +71,28 @@ public final class CheckBackupCommand implements Callable<Integer> {
         return problems.isEmpty();
     }
 
-    private static String checkGroup(Path file, ObjectNode json) throws IOException {
-        BackupInfo info = BackupSource.check(file).info();
+    private String checkGroup(Path file, ObjectNode json) throws IOException {
+        BackupSource backup = BackupSource.check(file, progress);
+        BackupInfo info = backup.info();
         json.put("group", info.group())
                 .put("groupId", info.groupId())
                 .put("index", info.index())
                 .put("taken", info.taken().toString())
                 .put("bytes", info.bytes());
-        return BackupSource.describe(info);
+        TablePrefix table = backup.table();
+        if (table == null) {
+            return BackupSource.describe(info);
+        }
+        json.put("entities", table.rows());
+        return String.format(Locale.ROOT, "%s, %,d entities", BackupSource.describe(info), table.rows());
     }
 
     /** Goes on after a bad file, so that one run names all that must be copied again. */
-    private static String checkService(Path directory, ObjectNode json, List<String> problems) throws IOException {
+    private String checkService(Path directory, ObjectNode json, List<String> problems) throws IOException {
         BackupManifest manifest = BackupManifest.read(directory);
         for (BackupInfo listed : manifest.groups()) {
             try {
-                var unused = BackupSource.checkListed(directory, manifest, listed);
+                var unused = BackupSource.checkListed(directory, manifest, listed, progress);
             } catch (IOException unusable) {
                 problems.add(String.valueOf(unusable.getMessage()));
             }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
 import io.murmuration.ReplicaRole;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -37,6 +38,7 @@ final class ReplicaDownloads {
     private final Supplier<Duration> remaining;
     private final Map<NodeClient, Integer> downloads = new ConcurrentHashMap<>();
     private final Map<BackupInfo, NodeClient> sources = new ConcurrentHashMap<>();
+    private final Map<String, Long> received = new ConcurrentHashMap<>();
     private volatile Survey survey;
 
     private record Survey(Map<String, List<Target>> replicas, List<String> failures) {}
@@ -90,6 +92,11 @@ final class ReplicaDownloads {
     /** The errors of the nodes that did not answer, each after a space. */
     String failures() {
         return survey.failures().stream().map(failure -> " " + failure).reduce("", String::concat);
+    }
+
+    /** The size of the files so far, finished or not. */
+    long receivedBytes() {
+        return received.values().stream().mapToLong(Long::longValue).sum();
     }
 
     BackupInfo download(String group, BackupDirectory directory) throws IOException {
@@ -150,7 +157,13 @@ final class ReplicaDownloads {
             ObjectNode taken = TimedRequest.run(
                     node, replica.path("backup"), Output.object(), remaining.get(), () -> requireLeader(replica));
             BackupInfo info = BackupFiles.download(
-                    replica, taken, directory.newFile(replica.group()), remaining.get(), size -> {});
+                    replica,
+                    taken,
+                    directory.newFile(replica.group()),
+                    remaining.get(),
+                    size -> received.put(replica.group(), size),
+                    new ByteProgress(line -> {}));
+            received.put(replica.group(), info.bytes());
             sources.put(info, node);
             return info;
         } finally {

@@ -135,7 +135,12 @@ final class ServiceBackup {
                 }
                 requireRunning();
                 pause.renewIfDue(this::requireRunning);
-                command.progress(String.format(Locale.ROOT, "Received %,d of %,d shards.", done.size(), groups.size()));
+                command.progress(String.format(
+                        Locale.ROOT,
+                        "Received %,d of %,d shards, %,d bytes.",
+                        done.size(),
+                        groups.size(),
+                        downloads.receivedBytes()));
             }
             return new ArrayList<>(groups.stream().map(done::get).toList());
         } catch (ExecutionException failed) {

@@ -11,6 +11,7 @@ import io.murmuration.persistence.JournalInspection.SegmentFile;
 import io.murmuration.persistence.JournalInspection.SnapshotEntry;
 import io.murmuration.persistence.JournalInspection.Stream;
 import io.murmuration.persistence.JournalInspection.TornTail;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.journal.ReplicaFacts.LostIndices;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,28 +44,37 @@ record FolderFacts(
                     + " murmuration.snapshot-plugin names another store, nothing is wrong: the snapshots are in that"
                     + " store.";
 
+    private static final String NO_ENTITIES_REMEDY =
+            "If tables is a separate volume, mount it, and include it in any copy of the data directory. Otherwise"
+                    + " the node skips this snapshot.";
+
     /**
      * A snapshot and its position in the log.
      *
      * @param group the group's name; empty if the snapshot does not belong to a replica
      * @param last the last entry that it includes, or null if that cannot be read
+     * @param table its entities, or null if it has none
      */
     record SnapshotFacts(
-            SnapshotEntry entry, String group, @Nullable EntryId last) {
-        static SnapshotFacts of(SnapshotEntry entry) {
+            SnapshotEntry entry,
+            String group,
+            @Nullable EntryId last,
+            @Nullable StoredTable table) {
+        static SnapshotFacts of(Path folder, SnapshotEntry entry) {
             String group = ReplicaFacts.Name.of(entry.persistenceId())
                     .map(ReplicaFacts.Name::group)
                     .orElse("");
             if (!entry.intact() || group.isEmpty()) {
-                return new SnapshotFacts(entry, group, null);
+                return new SnapshotFacts(entry, group, null, null);
             }
             try {
                 return new SnapshotFacts(
                         entry,
                         group,
-                        StoredForms.snapshotHead(entry.beginning()).last());
+                        StoredForms.snapshotHead(entry.beginning()).last(),
+                        StoredTable.of(folder, group, entry));
             } catch (CodecException e) {
-                return new SnapshotFacts(entry, group, null);
+                return new SnapshotFacts(entry, group, null, null);
             }
         }
     }
@@ -103,7 +113,7 @@ record FolderFacts(
         }
     }
 
-    static FolderFacts of(JournalInspection inspection) {
+    static FolderFacts of(JournalInspection inspection, ByteProgress progress) {
         List<ReplicaFacts> replicas = ReplicaFacts.all(inspection);
         List<Damage> damages = new ArrayList<>(inspection.damages());
         for (ReplicaFacts replica : replicas) {
@@ -114,7 +124,10 @@ record FolderFacts(
                 damages.add(new Damage(
                         inspection.folder().resolve("journal").toString(), 0, finding, remedy(replica.name())));
             }
-            if (lacksItsState(replica, inspection.snapshots())) {
+            StartingSnapshot start = StartingSnapshot.find(inspection, replica.name(), replica.incarnation(), progress);
+            start.skipped().stream().findFirst().ifPresent(newest -> damages.add(damage(newest)));
+            SnapshotEntry usable = start.usable();
+            if (replica.base().index() > (usable == null ? 0 : usable.sequenceNr())) {
                 String finding = "no snapshot here covers " + replica.base() + ", after which the log of group "
                         + replica.name().group() + " on node " + replica.name().node() + " begins.";
                 damages.add(
@@ -127,7 +140,9 @@ record FolderFacts(
                 inspection.segments(),
                 inspection.streams(),
                 replicas,
-                inspection.snapshots().stream().map(SnapshotFacts::of).toList(),
+                inspection.snapshots().stream()
+                        .map(each -> SnapshotFacts.of(inspection.folder(), each))
+                        .toList(),
                 List.copyOf(damages),
                 inspection.lost().stream()
                         .map(lost -> LostPart.of(lost, replicas))
@@ -142,15 +157,15 @@ record FolderFacts(
         return Remedy.named(text, name.group());
     }
 
-    /** Whether the log was compacted and no intact snapshot of the same incarnation covers the compacted prefix. */
-    private static boolean lacksItsState(ReplicaFacts replica, List<SnapshotEntry> snapshots) {
-        String persistenceId = replica.persistenceId() + "|" + replica.incarnation();
-        long base = replica.base().index();
-        return base > 0
-                && snapshots.stream()
-                        .noneMatch(each -> each.intact()
-                                && each.persistenceId().equals(persistenceId)
-                                && each.sequenceNr() >= base);
+    private static Damage damage(StartingSnapshot.Skipped skipped) {
+        String finding = "it holds the entities of the snapshot at index " + skipped.index() + ", but "
+                + skipped.problem() + ".";
+        return new Damage(skipped.source().toString(), 0, finding, NO_ENTITIES_REMEDY);
+    }
+
+    /** Whether a snapshot has its entities in a checkpoint, whose checksums were not verified. */
+    boolean hasCheckpoints() {
+        return snapshots.stream().map(SnapshotFacts::table).anyMatch(table -> table != null && table.isCheckpoint());
     }
 
     /** How many records can be read. */

@@ -1,7 +1,9 @@
 package io.murmuration.tool.journal;
 
 import io.murmuration.persistence.JournalInspection;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +87,7 @@ public final class JournalCommand implements Runnable {
             mixinStandardHelpOptions = true)
     int inspect(@Mixin Folder folder, @Mixin Form form) {
         try (JournalInspection inspection = folder.open()) {
-            FolderFacts facts = FolderFacts.of(inspection);
+            FolderFacts facts = FolderFacts.of(inspection, new ByteProgress(this::progress));
             if (form.json) {
                 out().println(Json.inspected(facts).toPrettyString());
             } else {
@@ -101,7 +103,7 @@ public final class JournalCommand implements Runnable {
             mixinStandardHelpOptions = true)
     int verify(@Mixin Folder folder, @Mixin Form form) {
         try (JournalInspection inspection = folder.open()) {
-            FolderFacts facts = FolderFacts.of(inspection);
+            FolderFacts facts = FolderFacts.of(inspection, new ByteProgress(this::progress));
             if (form.json) {
                 out().println(Json.verified(facts).toPrettyString());
             } else {
@@ -187,6 +189,11 @@ public final class JournalCommand implements Runnable {
 
     private static int code(FolderFacts facts) {
         return facts.damages().isEmpty() ? ExitCodes.FINE : ExitCodes.PROBLEM;
+    }
+
+    private void progress(String line) {
+        err().println(Output.printable(line));
+        err().flush();
     }
 
     private PrintWriter out() {

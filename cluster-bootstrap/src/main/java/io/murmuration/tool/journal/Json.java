@@ -22,6 +22,7 @@ import io.murmuration.persistence.JournalInspection.TornTail;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -137,6 +138,13 @@ final class Json {
         EntryId last = snapshot.last();
         if (last != null) {
             each.put("term", last.term());
+        }
+        StoredTable table = snapshot.table();
+        if (table != null) {
+            each.put("entities", table.prefix().rows());
+            each.put(
+                    "entitiesIn",
+                    Objects.toString(table.source(), snapshot.entry().file()));
         }
         return each.put("timeMillis", snapshot.entry().timestampMillis())
                 .put("bytes", snapshot.entry().bytes())

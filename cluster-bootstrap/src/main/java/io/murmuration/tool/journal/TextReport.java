@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Prints the text output of {@code inspect} and {@code verify}. */
 final class TextReport {
@@ -47,6 +48,10 @@ final class TextReport {
                             count(facts.entries(), "log entry"),
                             count(facts.snapshots().size(), "snapshot"))
                     + "; " + count(facts.bytes(), "byte") + " read, and every checksum is valid.");
+            if (facts.hasCheckpoints()) {
+                out.println("The entities in RocksDB checkpoints were not read. A node verifies their checksums, and"
+                        + " \"murmuration verify\" makes it read them all.");
+            }
         }
     }
 
@@ -106,7 +111,16 @@ final class TextReport {
                 + "  index " + snapshot.entry().sequenceNr()
                 + (last == null ? "" : "  term " + last.term())
                 + "  " + count(snapshot.entry().bytes(), "byte")
-                + (snapshot.entry().intact() ? "  intact" : "  damaged");
+                + (snapshot.entry().intact() ? "  intact" : "  damaged")
+                + words(snapshot.table());
+    }
+
+    private static String words(@Nullable StoredTable table) {
+        if (table == null) {
+            return "";
+        }
+        String source = table.prefix().source();
+        return "  " + count(table.prefix().rows(), "entity") + (source.isEmpty() ? "" : " in " + source);
     }
 
     private void tornTail() {

@@ -9,9 +9,11 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.persistence.JournalInspection;
 import io.murmuration.persistence.OfflineStorage;
 import io.murmuration.tool.backup.AdvanceOption;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.journal.StoredTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -91,7 +93,7 @@ public final class RecoverCommand implements Callable<Integer> {
     private int recoverGroup(String name) {
         Survivor survivor;
         try (JournalInspection inspection = JournalInspection.of(folder)) {
-            survivor = Survivor.read(inspection, name);
+            survivor = Survivor.read(inspection, name, new ByteProgress(output::progress));
         }
         EntryId start = survivor.start(advance);
         ObjectNode result = describe(survivor, start).put("recovered", confirm != null);
@@ -112,7 +114,7 @@ public final class RecoverCommand implements Callable<Integer> {
         String name = survivor.name().group();
         output.progress("Recovering group " + name + " ...");
         try (OfflineStorage storage = OfflineStorage.open(folder, node)) {
-            UUID id = survivor.recover(storage, start);
+            UUID id = survivor.recover(storage, start, new ByteProgress(output::progress));
             output.line("Recovered. Group %s now has the id %s, and %s is its only member.", name, id, node);
             output.line("Start %s. %s", node, nextSteps(name));
             return id;
@@ -202,6 +204,11 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         if (!members.votes(survivor.self())) {
             warnings.add("This node is not a voter, so it may be far behind. Prefer a voter.");
+        }
+        StoredTable table = survivor.table();
+        if (table != null && table.isCheckpoint()) {
+            warnings.add("Its entities are in " + table.source() + ", whose checksums only a node verifies. After the"
+                    + " start, take a backup, which reads them all, before you erase another member's data.");
         }
         if (members.deleted()) {
             warnings.add("The group was being deleted. Recovery cancels that.");

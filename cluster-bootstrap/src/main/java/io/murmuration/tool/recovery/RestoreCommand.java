@@ -9,6 +9,7 @@ import io.murmuration.persistence.OfflineStorage;
 import io.murmuration.tool.backup.AdvanceOption;
 import io.murmuration.tool.backup.BackupManifest;
 import io.murmuration.tool.backup.BackupSource;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -121,7 +122,7 @@ public final class RestoreCommand implements Callable<Integer> {
             throw new IOException(file + " is only a part of a backup. Name its directory.");
         } else {
             output.progress("Checking " + file + " ...");
-            add(BackupSource.check(file), members, "");
+            add(BackupSource.check(file, new ByteProgress(output::progress)), members, "");
         }
     }
 
@@ -166,13 +167,15 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void write(OfflineStorage storage, BackupSource backup, RestorePoint point) throws IOException {
-        output.progress(String.format(
-                Locale.ROOT,
-                "Restoring group %s (%,d bytes) ...",
-                backup.info().group(),
-                backup.info().bytes()));
-        SuccessorWriter writer = new SuccessorWriter(storage, backup.info().group(), node);
-        writer.saveSnapshot(point, List.of(), backup.snapshotBytes(), backup::copySnapshot);
+        BackupInfo info = backup.info();
+        String task = "Restoring group " + info.group();
+        output.progress(String.format(Locale.ROOT, "%s (%,d bytes) ...", task, info.bytes()));
+        ByteProgress progress = new ByteProgress(output::progress);
+        long bytes = backup.snapshotBytes();
+        OfflineStorage.Content content = out -> backup.copySnapshot(progress.counting(task, bytes, out));
+        SuccessorWriter writer = new SuccessorWriter(storage, info.group(), node);
+        writer.saveSnapshot(
+                point, List.of(), new PreviousSnapshot(info.groupId(), info.index(), bytes, backup.table(), content));
         writer.append(SuccessorRecords.restored(point, writer.self()));
     }
 

@@ -7,6 +7,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.persistence.JournalInspection;
 import io.murmuration.persistence.OfflineStorage;
 import io.murmuration.tool.backup.AdvanceOption;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -32,6 +33,7 @@ final class ServiceRecovery {
     private final Path folder;
     private final AdvanceOption advance;
     private final Output output;
+    private final ByteProgress progress;
     private final String node;
     private final List<ReplicaSummary> replicas = new ArrayList<>();
     private final Map<String, Survivor> survivors = new HashMap<>();
@@ -43,6 +45,7 @@ final class ServiceRecovery {
         this.folder = folder;
         this.advance = advance;
         this.output = output;
+        this.progress = new ByteProgress(output::progress);
         try (JournalInspection inspection = JournalInspection.of(folder)) {
             Survivor.requireIntactJournal(inspection);
             this.node = inspection.node();
@@ -83,7 +86,7 @@ final class ServiceRecovery {
     private ReplicaSummary summarize(JournalInspection inspection, ReplicaFacts facts, Peer self, UUID id) {
         String group = facts.name().group();
         try {
-            Survivor survivor = Survivor.read(inspection, facts.name());
+            Survivor survivor = Survivor.read(inspection, facts.name(), progress);
             survivors.put(group, survivor);
             return ReplicaSummary.of(survivor);
         } catch (Survivor.Unusable unusable) {
@@ -159,7 +162,7 @@ final class ServiceRecovery {
                 Survivor survivor = survivors.get(decision.group());
                 if (decision.action() == Action.RECOVER) {
                     output.progress("Recovering group " + decision.group() + " ...");
-                    recovered.put(decision.group(), survivor(decision).recover(storage, start(decision)));
+                    recovered.put(decision.group(), survivor(decision).recover(storage, start(decision), progress));
                 } else if (decision.action() == Action.ALREADY_RECOVERED && survivor != null) {
                     survivor.deleteLeftovers(storage);
                 }

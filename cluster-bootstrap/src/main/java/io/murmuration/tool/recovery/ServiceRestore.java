@@ -5,6 +5,7 @@ import io.murmuration.sharding.plan.NodeInfo;
 import io.murmuration.sharding.plan.Planner;
 import io.murmuration.tool.backup.BackupManifest;
 import io.murmuration.tool.backup.BackupSource;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.Output;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -35,9 +36,10 @@ record ServiceRestore(BackupManifest manifest, List<BackupSource> backups, List<
         }
         output.progress(String.format(
                 Locale.ROOT, "Checking %,d files in %s ...", manifest.groups().size(), directory));
+        ByteProgress progress = new ByteProgress(output::progress);
         List<BackupSource> backups = new ArrayList<>();
         for (BackupInfo listed : manifest.groups()) {
-            backups.add(BackupSource.checkListed(directory, manifest, listed));
+            backups.add(BackupSource.checkListed(directory, manifest, listed, progress));
         }
         List<NodeInfo> nodes = members.stream()
                 .map(name -> new NodeInfo(name, zones.getOrDefault(name, ""), NodeInfo.Availability.UP, false))

@@ -1,9 +1,7 @@
 package io.murmuration.tool.recovery;
 
 import io.murmuration.actor.format.RecordSerializer;
-import io.murmuration.actor.format.SnapshotFormat;
 import io.murmuration.actor.replica.StoreActor;
-import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.RestorePoint;
@@ -19,11 +17,13 @@ import java.util.UUID;
 /** Writes the replica of a restored or recovered group: first its snapshot, then the records that refer to it. */
 public final class SuccessorWriter {
     private final OfflineStorage storage;
+    private final String group;
     private final String persistenceId;
     private final Peer self;
 
     public SuccessorWriter(OfflineStorage storage, String group, String node) {
         this.storage = storage;
+        this.group = group;
         this.persistenceId = StoreActor.persistenceId(group, node);
         this.self = new Peer(node, UUID.randomUUID());
     }
@@ -34,16 +34,8 @@ public final class SuccessorWriter {
     }
 
     /** No replica finds the snapshot before the records name its incarnation. */
-    void saveSnapshot(RestorePoint start, List<Entry> entries, long previousBytes, OfflineStorage.Content previous)
-            throws IOException {
-        Blocks prefix = SnapshotFormat.successorPrefix(start, entries, previousBytes);
-        String owner = persistenceId + "|" + self.incarnation();
-        storage.saveSnapshot(owner, start.last().index(), prefix.size() + previousBytes, out -> {
-            for (byte[] block : prefix.arrays()) {
-                out.write(block);
-            }
-            previous.writeTo(out);
-        });
+    void saveSnapshot(RestorePoint start, List<Entry> entries, PreviousSnapshot previous) throws IOException {
+        SuccessorSnapshots.save(storage, group, persistenceId + "|" + self.incarnation(), start, entries, previous);
     }
 
     /** Appends the records atomically. */

@@ -17,25 +17,34 @@ import io.murmuration.persistence.JournalInspection;
 import io.murmuration.persistence.JournalInspection.SnapshotEntry;
 import io.murmuration.persistence.OfflineStorage;
 import io.murmuration.tool.backup.AdvanceOption;
+import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.journal.ReplicaFacts;
+import io.murmuration.tool.journal.StartingSnapshot;
+import io.murmuration.tool.journal.StoredTable;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one replica has stored, read by the rules of its own start.
  *
  * @param snapshot the last index of the snapshot from which it starts, or 0 if it starts from the initial state
+ * @param table the entities of that snapshot, or null if it has none
  * @param snapshotOwners the persistence ids of all its snapshots, including those of other incarnations
  */
 record Survivor(
-        ReplicaFacts.Name name, Recovered journal, long snapshot, long highestSequenceNr, Set<String> snapshotOwners) {
+        ReplicaFacts.Name name,
+        Recovered journal,
+        long snapshot,
+        @Nullable StoredTable table,
+        long highestSequenceNr,
+        Set<String> snapshotOwners) {
     private static final String ALTERNATIVES = " Recover from another member, or restore a backup.";
 
     /** The replica holds no whole state. */
@@ -58,27 +67,29 @@ record Survivor(
     }
 
     /** Throws unless the replica holds a whole state. */
-    static Survivor read(JournalInspection inspection, String group) {
+    static Survivor read(JournalInspection inspection, String group, ByteProgress progress) {
         requireIntactJournal(inspection);
         try {
             return read(
                     inspection,
-                    ReplicaFacts.choose(inspection, group, inspection.node()).name());
+                    ReplicaFacts.choose(inspection, group, inspection.node()).name(),
+                    progress);
         } catch (Unusable e) {
             throw refusal(e.getMessage() + ALTERNATIVES);
         }
     }
 
     /** Requires an intact journal. */
-    static Survivor read(JournalInspection inspection, ReplicaFacts.Name name) throws Unusable {
+    static Survivor read(JournalInspection inspection, ReplicaFacts.Name name, ByteProgress progress) throws Unusable {
         try {
-            return replay(inspection, name);
+            return replay(inspection, name, progress);
         } catch (InvariantViolation | CodecException e) {
             throw new Unusable("The records of group " + name.group() + " cannot be used: " + e.getMessage());
         }
     }
 
-    private static Survivor replay(JournalInspection inspection, ReplicaFacts.Name name) throws Unusable {
+    private static Survivor replay(JournalInspection inspection, ReplicaFacts.Name name, ByteProgress progress)
+            throws Unusable {
         Replay replay = new Replay();
         inspection.events(
                 name.persistenceId(),
@@ -94,16 +105,19 @@ record Survivor(
         List<SnapshotEntry> snapshots = inspection.snapshots().stream()
                 .filter(each -> each.persistenceId().startsWith(name.persistenceId() + "|"))
                 .toList();
-        SnapshotHead head = snapshots.stream()
-                .filter(each -> each.intact() && each.persistenceId().endsWith("|" + journal.incarnation()))
-                .max(Comparator.comparingLong(SnapshotEntry::sequenceNr))
-                .map(each -> StoredForms.snapshotHead(each.beginning()))
-                .orElse(new SnapshotHead(journal.group(), EntryId.NONE, Members.NONE));
+        StartingSnapshot start = StartingSnapshot.find(inspection, name, journal.incarnation(), progress);
+        SnapshotEntry newest = start.usable();
+        SnapshotHead head = newest == null
+                ? new SnapshotHead(journal.group(), EntryId.NONE, Members.NONE)
+                : StoredForms.snapshotHead(newest.beginning());
         StartingPoint point = StartingPoint.of(journal, head.last(), head.members());
         if (point.state() == StartingPoint.State.LOST) {
             throw new Unusable("The log of group " + name.group() + " on " + name.node() + " begins after "
                     + point.recovered().base()
-                    + ", and no intact snapshot here covers that. Recovery needs the embedded snapshot store.");
+                    + ", and no intact snapshot here covers that. "
+                    + (start.skipped().isEmpty()
+                            ? "Recovery needs the embedded snapshot store."
+                            : start.skipped().get(0).advice()));
         }
         if (point.recovered().last().equals(EntryId.NONE)) {
             throw new Unusable(name.node() + " has received no entry of group " + name.group()
@@ -115,7 +129,13 @@ record Survivor(
                 .sum();
         Set<String> owners =
                 snapshots.stream().map(SnapshotEntry::persistenceId).collect(Collectors.toSet());
-        return new Survivor(name, point.recovered(), head.last().index(), highest, owners);
+        return new Survivor(
+                name,
+                point.recovered(),
+                head.last().index(),
+                newest == null ? null : StoredTable.of(inspection.folder(), name.group(), newest),
+                highest,
+                owners);
     }
 
     private static CommandException refusal(String message) {
@@ -149,22 +169,13 @@ record Survivor(
      * Replaces the replica with the only member of a new group. One atomic journal write makes the switch, so a node
      * that starts after a crash finds either the old replica or the new one.
      */
-    UUID recover(OfflineStorage storage, EntryId start) throws IOException {
+    UUID recover(OfflineStorage storage, EntryId start, ByteProgress progress) throws IOException {
         requireUnchanged(storage);
         RestorePoint point = SuccessorRecords.recoveryPoint(
                 journal, name.node(), UUID.randomUUID().getMostSignificantBits(), start);
         List<Entry> tail = SuccessorRecords.tail(journal, snapshot);
         SuccessorWriter writer = new SuccessorWriter(storage, name.group(), name.node());
-        String owner = name.persistenceId() + "|" + self().incarnation();
-        if (snapshot == 0) {
-            writer.saveSnapshot(point, tail, 0, out -> {});
-        } else {
-            writer.saveSnapshot(
-                    point,
-                    tail,
-                    storage.snapshotBytes(owner, snapshot),
-                    out -> storage.copySnapshot(owner, snapshot, out));
-        }
+        writer.saveSnapshot(point, tail, previous(storage, progress));
         UUID id = point.groupId(UUID.randomUUID());
         writer.append(SuccessorRecords.recovered(journal, point, writer.self(), id));
         for (String obsolete : snapshotOwners) {
@@ -172,6 +183,21 @@ record Survivor(
         }
         storage.deleteEvents(name.persistenceId(), highestSequenceNr);
         return id;
+    }
+
+    private PreviousSnapshot previous(OfflineStorage storage, ByteProgress progress) throws IOException {
+        if (snapshot == 0) {
+            return PreviousSnapshot.NONE;
+        }
+        String owner = name.persistenceId() + "|" + self().incarnation();
+        long bytes = storage.snapshotBytes(owner, snapshot);
+        String task = "Recovering group " + name.group();
+        return new PreviousSnapshot(
+                owner,
+                snapshot,
+                bytes,
+                table == null ? null : table.prefix(),
+                out -> storage.copySnapshot(owner, snapshot, progress.counting(task, bytes, out)));
     }
 
     /** Deletes the snapshots of other incarnations, which an interrupted recovery leaves behind. */
