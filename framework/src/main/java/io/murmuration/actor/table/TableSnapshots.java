@@ -205,6 +205,8 @@ public final class TableSnapshots implements AutoCloseable {
 
     /** Gives the rows of a download a checkpoint, and returns the snapshot that names it. */
     TableImport.Result finishImport(TableEnvelope envelope, WorkingTable disk) {
+        // The entries of a successor are folded while its head is decoded, and must find every row.
+        disk.endImport();
         long[] rowsIndex = new long[1];
         Image<?> image = heads.decode(envelope.head(), head -> {
             rowsIndex[0] = head.last().index();
