@@ -21,9 +21,8 @@ import io.murmuration.machine.spi.KeyTree;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -52,7 +51,7 @@ class EntityEncodingTest {
         }
     }
 
-    record Tags(Collection<String> names) {}
+    record Tags(Optional<String> name) {}
 
     @SuppressWarnings("ArrayRecordComponent") // the point of the test
     record Bytes(byte[] content) {}
@@ -136,9 +135,8 @@ class EntityEncodingTest {
 
     @Test
     void anEntityThatOnlyReadsTheSameIsRefusedToo() {
-        Table<Tags> table =
-                new Table<>(system, new Tags(List.of()), (tags, text) -> new Tags(new LinkedHashSet<>(List.of(text))));
-        assertThat(table.codec.encode(new Tags(new LinkedHashSet<>(List.of("x")))))
+        Table<Tags> table = new Table<>(system, new Tags(Optional.of("none")), (tags, text) -> new Tags(null));
+        assertThat(table.codec.encode(new Tags(null)))
                 .as("as a command or reply")
                 .isNotNull();
 
