@@ -96,7 +96,14 @@ public final class TableSnapshots implements AutoCloseable {
         Blocks head = heads.encode(image.withState(EntityState.withoutTable(image.state())));
         TableEnvelope envelope = new TableEnvelope(table.size(), table.rowBytes(), "", head);
         if (disk == null) {
-            return new TableWriter(envelope, table.cursor()).rest(settings.bytesMax());
+            TableWriter writer = new TableWriter(envelope, table.cursor());
+            if (writer.size() > settings.bytesMax()) {
+                throw new Codec.CodecException(
+                        "it exceeds murmuration.snapshot-bytes-max (" + settings.bytesMax()
+                                + "); raise that on all nodes, or set murmuration.entities.storage = disk",
+                        null);
+            }
+            return writer.rest(settings.bytesMax());
         }
         long index = image.last().index();
         return envelope.withSource(sources.add(index, () -> disk.checkpoint(index)))

@@ -59,6 +59,10 @@ public final class TableWriter implements AutoCloseable {
         return chunk;
     }
 
+    public long size() {
+        return size;
+    }
+
     /** Returns all remaining bytes, or throws {@link Blocks.TooLargeException} before it allocates them. */
     public Blocks rest(long bytesMax) {
         if (size - position > bytesMax) {
