@@ -91,7 +91,9 @@ final class ShardMachine<S> {
 
     /** The result of an effect, or a migration, is not routed. It must not create an entity that no query finds. */
     private void requireOwnEntity(Command<?> command, ShardState<S> state) {
-        if (state.content() instanceof EntityState<?> entities
+        EntityState<?> entities = EntityState.in(state.content());
+        if (entities != null
+                && entities.schema().commands().isInstance(command)
                 && entities.schema().keyOf(command) != null
                 && definition.shardOf(command) != state.mailbox().shard()) {
             throw EntityRefused.elsewhere("The entity " + entities.schema().keyOf(command) + " is in another shard."
