@@ -1,5 +1,6 @@
 package io.murmuration.testkit;
 
+import io.murmuration.machine.spi.EntityState;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -38,6 +39,9 @@ public final class Incomparable {
     }
 
     private static @Nullable Class<?> in(Object value) {
+        if (value instanceof EntityState<?>) {
+            return first(KitEntities.of(value).values());
+        }
         if (value instanceof Collection<?> elements) {
             return first(elements);
         }

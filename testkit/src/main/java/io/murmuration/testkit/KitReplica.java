@@ -15,6 +15,7 @@ import io.murmuration.core.apply.leader.LeaderTasks;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
@@ -28,6 +29,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -77,7 +79,7 @@ final class KitReplica<S> {
 
     KitReplica(StateMachine<S> folds, ValueTable values, LogTime start) {
         StateMachine<S> observed =
-                folds.observed((command, meta, before, result) -> folded = new Folded(command, meta, result));
+                folds.observed((command, meta, before, result) -> folded = new Folded(command, meta, detached(result)));
         blueprint = new Blueprint<>("test", SELF, observed, values, SETTINGS);
         MachineOptions.Retention keys = folds.options().retention();
         ManagedState.Retention retention =
@@ -93,8 +95,14 @@ final class KitReplica<S> {
         tasks = new LeaderTasks(machine, NO_DELIVERIES, port);
     }
 
+    @SuppressWarnings("unchecked") // only the table of any entities changes
     S state() {
-        return machine.state();
+        return (S) EntityState.detached(Objects.requireNonNull(machine.state()));
+    }
+
+    private static Applied<?, ?> detached(Applied<?, ?> result) {
+        Object state = EntityState.detached(Objects.requireNonNull(result.state()));
+        return new Applied<>(state, result.reply(), result.reason(), result.rejection(), result.actions());
     }
 
     ManagedState managed() {
@@ -121,6 +129,11 @@ final class KitReplica<S> {
         Entry entry = new Entry(new EntryId(index, TERM), time.clockMillis(), payload);
         boolean abortable = blueprint.machine().options().needsDryRun() && !(payload instanceof Payload.MembersSet);
         Payload decision = abortable ? dryRun(entry) : null;
+        if (decision instanceof Payload.NoOp && payload instanceof Payload.EffectCompleted completed) {
+            throw refusal(
+                    Objects.requireNonNull(completed.result()),
+                    time.meta(index, TERM, blueprint.id(), machine.managed().version()));
+        }
         if (decision != null) {
             entry = new Entry(entry.id(), entry.timeMillis(), decision);
         }
@@ -141,6 +154,19 @@ final class KitReplica<S> {
         return outcome == null
                 ? new Result(folded, aborted, thrown.get(index))
                 : new Result(folded, outcome.reply(), thrown.get(outcome.index()));
+    }
+
+    /** A dry run does not tell why it has left an effect pending, so the fold runs again. */
+    private AssertionError refusal(Encoded result, Meta meta) {
+        Command<?> command = (Command<?>) blueprint.codec().decode(result);
+        RuntimeException cause = null;
+        try {
+            blueprint.machine().spi().unobserved().apply(machine.state(), command, meta);
+        } catch (RuntimeException failure) {
+            cause = failure;
+        }
+        return new AssertionError(
+                command + " cannot be applied, so a group would retry its effect for ever: " + cause, cause);
     }
 
     private Machine<S> restored(long index, LogTime time, S state, ManagedState managed) {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit;
 
+import io.murmuration.machine.spi.EntityState;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Copies a value so that its hash collections iterate in reverse. This imitates another node, where a {@code HashMap}
  * may have been filled in a different order and {@code Map.of} has a different random order. Has no side effects.
  *
- * <p>It descends into records, lists, sets and maps. Collections with a defined order keep it. Classes that are not
- * records, and collections wrapped by {@link Collections#unmodifiableMap} and similar methods, are left unchanged.
+ * <p>It descends into records, lists, sets, maps and entities. Collections with a defined order keep it. Classes that
+ * are not records, and collections wrapped by {@link Collections#unmodifiableMap} and similar methods, are left
+ * unchanged.
  *
  * @since 0.1.0
  */
@@ -41,6 +43,9 @@ public final class Reordered {
      * @return an equal value; the same object if it contains nothing to reorder
      */
     public static Object of(Object value) {
+        if (value instanceof EntityState<?> entities) {
+            return entities(entities);
+        }
         if (value instanceof Record) {
             return record(value);
         }
@@ -57,6 +62,17 @@ public final class Reordered {
             return Collections.unmodifiableSet(backwards((Set<?>) value));
         }
         return value instanceof List<?> list && isJustAList(list.getClass()) ? list(list) : value;
+    }
+
+    private static Object entities(EntityState<?> state) {
+        EntityState<?> result = state;
+        for (Map.Entry<String, Object> each : KitEntities.of(state).entrySet()) {
+            Object other = of(each.getValue());
+            if (other != each.getValue()) {
+                result = result.with(result.table().slot(each.getKey()).with(other, 1));
+            }
+        }
+        return result;
     }
 
     /** Other list classes cannot be replaced by an ArrayList, because a component may declare them. */

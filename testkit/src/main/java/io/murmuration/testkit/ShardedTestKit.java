@@ -7,7 +7,6 @@ import io.murmuration.testkit.StateMachineTestKit.Then;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -34,11 +33,11 @@ public final class ShardedTestKit<S> {
     }
 
     static <S> ShardedTestKit<S> of(ShardedGroup<S> service) {
-        StateMachineTestKit<S> empty = StateMachineTestKit.of(service.machine());
+        StateMachineTestKit<S> empty = StateMachineTestKit.of(KitEntities.shardOf(service));
         return new ShardedTestKit<>(
                 service,
                 IntStream.range(0, service.shards())
-                        .mapToObj(shard -> empty.inGroup(new UUID(1, shard)))
+                        .mapToObj(shard -> empty.inGroup(KitEntities.groupOf(shard)))
                         .toList());
     }
 
@@ -118,7 +117,7 @@ public final class ShardedTestKit<S> {
     }
 
     private <R> ShardedTestKit<S> deliver(Sent sent, Command<R> command, Consumer<Then<S, R>> checks) {
-        return on(sent.sender(), shard -> shard.whenDelivered(sent.effectKey()).and())
+        return on(sent.sender(), shard -> shard.completed(sent.effectKey()).and())
                 .when(command, then -> checks.accept(then.thenFolded()));
     }
 

@@ -48,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * be equal each time, and no state may change after a fold has returned it. Each of these values and each command must
  * survive encoding and decoding with the {@link ProductionCodec}. A failed check throws an {@link AssertionError}.
  *
+ * <p>In a machine of {@link io.murmuration.machine.Entities}, these checks apply to each entity, and the key of a timer
+ * is the entity's key, a slash, and the fold's key for it.
+ *
  * <p>The kit cannot detect:
  *
  * <ul>
@@ -139,7 +142,13 @@ public final class StateMachineTestKit<S> {
         return new StateMachineTestKit<>(machine, codec, all, time, end);
     }
 
-    S state() {
+    /**
+     * Returns the state after all steps so far.
+     *
+     * @return the state; {@link io.murmuration.machine.Entities} can be read with {@code find} and {@code page}
+     * @since 0.3.0
+     */
+    public S state() {
         return end().state();
     }
 
@@ -308,7 +317,8 @@ public final class StateMachineTestKit<S> {
     }
 
     /**
-     * Completes the oldest pending effect of a key, as a handler does that returns no command.
+     * Completes the oldest pending effect of a key, as a handler does that returns no command. If an entity has emitted
+     * a command, that command is applied, as in a group without a handler for it.
      *
      * @param key the effect's key
      * @return the assertions on the result
@@ -316,6 +326,20 @@ public final class StateMachineTestKit<S> {
      * @since 0.2.0
      */
     public Then<S, Void> whenDelivered(String key) {
+        Object effect = effects().stream()
+                .filter(each -> each.key().equals(key))
+                .map(PendingEffect::value)
+                .findFirst()
+                .orElse(null);
+        return machine.options().entities()
+                        && effect instanceof Command<?> sent
+                        && machine.commands().stream().anyMatch(type -> type.isInstance(sent))
+                ? then(sent.toString(), new KitInput.Deliver(key, sent))
+                : completed(key);
+    }
+
+    /** Completes an effect without a result. */
+    Then<S, Void> completed(String key) {
         return then("the delivery of \"" + key + "\"", new KitInput.Deliver(key, null));
     }
 

@@ -1,6 +1,7 @@
 package io.murmuration.testkit;
 
 import io.murmuration.codec.GroupCodec;
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
@@ -11,6 +12,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,7 +34,7 @@ final class StateMachineTestKitHistory<S> {
 
     /** The observable form of a value. A state's fingerprint must never change after a fold has returned it. */
     private record Fingerprint(
-            int hash, String text, @Nullable EncodedState encoded) {}
+            int hash, String text, @Nullable EncodedState encoded, List<Encoded> entities) {}
 
     StateMachineTestKitHistory(StateMachine<S> machine, @Nullable Codec codec, List<KitInput> inputs) {
         this.machine = machine;
@@ -42,7 +44,7 @@ final class StateMachineTestKitHistory<S> {
 
     /** Runs all checks and returns the end of the first replay. */
     KitRun.End<S> checked() {
-        requireEquals(machine.initial());
+        requireEquals(EntityState.withoutTable(Objects.requireNonNull(machine.initial())));
         KitRun.End<S> end = new KitRun<>(machine, codec, this::recorded).run(inputs);
         for (int at = 0; at < steps.size(); at++) {
             Command<?> command = steps.get(at).command();
@@ -52,7 +54,8 @@ final class StateMachineTestKitHistory<S> {
             roundTrip("The reply", result.reply());
             roundTrip("The rejection", result.rejection());
             result.actions().forEach(this::roundTrip);
-            requireSnapshot(result.state());
+            requireSnapshot(EntityState.withoutTable(Objects.requireNonNull(result.state())));
+            KitEntities.of(result.state()).values().forEach(entity -> roundTrip("The entity", entity));
         }
         end.outcomes().stream()
                 .filter(outcome -> outcome.reason() != null)
@@ -74,10 +77,12 @@ final class StateMachineTestKitHistory<S> {
         S state = checked().state();
         roundTrip("The query", query);
         Fingerprint fingerprint = fingerprint(state);
-        Object answer = machine.answer(state, query);
+        // A page of encoded entities also ends at a size.
+        Object answer = machine.answer(RowTable.encoding(state, new ValueTable(codec)), query);
         requireSame(fingerprint, state, "The state that the query " + query + " received");
         S reordered = cast(Reordered.of(state));
-        Object again = machine.answer(reordered, (Query<?>) Reordered.of(query));
+        Object again =
+                machine.answer(RowTable.encoding(reordered, new ValueTable(codec)), (Query<?>) Reordered.of(query));
         if (!answer.equals(again)) {
             throw new AssertionError(query + " was answered with " + answer + ", and then with " + again
                     + ": replicas would give different answers. "
@@ -160,7 +165,27 @@ final class StateMachineTestKitHistory<S> {
         return new Fingerprint(
                 value.hashCode(),
                 value.toString(),
-                codec == null ? null : snapshot(codec, value).encoded());
+                codec == null
+                        ? null
+                        : snapshot(codec, EntityState.withoutTable(value)).encoded(),
+                encodedEntities(value));
+    }
+
+    private List<Encoded> encodedEntities(Object state) {
+        List<Encoded> all = new ArrayList<>();
+        KitEntities.of(state).forEach((key, entity) -> {
+            try {
+                if (codec != null) {
+                    all.add(codec.encodeEntity(entity));
+                }
+            } catch (Codec.CodecException e) {
+                throw new AssertionError(
+                        "The entity " + key + ", " + entity
+                                + ", cannot be stored, so a group would reject its command: " + e.getMessage(),
+                        e);
+            }
+        });
+        return all;
     }
 
     private void requireSame(Fingerprint before, Object value, String what) {

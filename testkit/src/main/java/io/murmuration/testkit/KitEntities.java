@@ -1,0 +1,69 @@
+package io.murmuration.testkit;
+
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Fold;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityRefused;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.sharding.ShardedGroup;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BiFunction;
+
+/** What the test kits do differently for a machine of {@link Entities}. */
+final class KitEntities {
+    private KitEntities() {}
+
+    /** The entities of a state, in the order of their keys; none if it is another kind of state. */
+    static Map<String, Object> of(Object state) {
+        Map<String, Object> all = new LinkedHashMap<>();
+        EntityState<?> entities = EntityState.in(state);
+        if (entities != null) {
+            entities.table().scan("", (key, entity, bytes) -> {
+                all.put(key, entity.get());
+                return true;
+            });
+        }
+        return all;
+    }
+
+    /** The group id of a shard's kit. */
+    static UUID groupOf(int shard) {
+        return new UUID(1, shard);
+    }
+
+    /** The machine of a service's shards, which refuses another shard's entities as a real shard does. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // the application's builder has checked the types of the replies
+    static <S> StateMachine<S> shardOf(ShardedGroup<S> service) {
+        StateMachine<S> machine = service.machine();
+        if (!(machine.initial() instanceof EntityState<?> entities)) {
+            return machine;
+        }
+        Fold<S, Command<?>, ?> fold = (state, command, meta) -> {
+            String key = entities.schema().keyOf(command);
+            if (key != null && !groupOf(service.shardOf(command)).equals(meta.group())) {
+                throw EntityRefused.elsewhere("The entity " + key + " is in another shard. Return a command for the"
+                        + " entity that emitted the effect, and emit this one from there.");
+            }
+            return (Applied) machine.apply(state, command, meta);
+        };
+        BiFunction<S, Query<?>, Object> answer = machine::answer;
+        StateMachine.Builder<S> builder = StateMachine.startingFrom(machine.initial());
+        machine.commands().forEach(type -> builder.on((Class) type, (Fold) fold));
+        machine.queries().forEach(type -> builder.answering((Class) type, (BiFunction) answer));
+        MachineOptions options = machine.options();
+        options.effects().forEach(builder::emitting);
+        builder.limitingEffects(options.backlog().effects(), options.backlog().bytes());
+        builder.retainingKeys(options.retention().time(), options.retention().bytes());
+        builder.version(options.version());
+        if (options.upgrade() != null) {
+            builder.version(options.version(), options.upgrade());
+        }
+        return (options.rejectsOnException() ? builder.rejectingOnException() : builder)
+                .coveringAll(machine.commands());
+    }
+}
