@@ -4,6 +4,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.scenario.Jobs;
 import io.murmuration.testkit.sim.scenario.Registers;
+import io.murmuration.testkit.sim.scenario.Wallets;
 import io.murmuration.testkit.sim.shards.Accounts;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -15,10 +16,26 @@ enum BuiltInMachine {
     /** One of those two, chosen by the seed. */
     MIXED,
     /** A sharded bank. */
-    SHARDS;
+    SHARDS,
+    /** Wallets as entities, with tables in the heap and on disk. */
+    ENTITIES,
+    /** The same wallets as a sharded service. */
+    SHARDED_ENTITIES;
+
+    boolean isSharded() {
+        return this == SHARDS || this == SHARDED_ENTITIES;
+    }
 
     /** Runs one seed. {@code settings} configures everything but the state machine. */
     Report run(long seed, UnaryOperator<SimulatedCluster<?>> settings) {
+        if (this == ENTITIES || this == SHARDED_ENTITIES) {
+            Wallets wallets = new Wallets(seed, isSharded());
+            return settings.apply(clusterOf(wallets)
+                            .keyed(Wallets::key)
+                            .withoutEncoding()
+                            .seed(seed))
+                    .run(wallets);
+        }
         if (this == SHARDS) {
             Accounts bank = new Accounts(seed);
             return settings.apply(SimulatedCluster.of(bank.service())
@@ -43,5 +60,13 @@ enum BuiltInMachine {
             cluster = cluster.handling(Jobs.Mail.class, jobs.handler());
         }
         return settings.apply(cluster.withoutEncoding().seed(seed)).run(jobs::nextOfSeed);
+    }
+
+    private SimulatedCluster<?> clusterOf(Wallets wallets) {
+        return isSharded()
+                ? SimulatedCluster.of(wallets.service())
+                        .atEnd("money is conserved", Wallets::conserveMoney)
+                        .atEnd("each wallet is in its shard", wallets::areInTheirShards)
+                : SimulatedCluster.of(wallets.machine()).handling(Wallets.Notice.class, Wallets::handle);
     }
 }

@@ -160,5 +160,13 @@ public enum Fault {
      *
      * @since 0.3.0
      */
-    DISTANCE
+    DISTANCE,
+
+    /**
+     * Only in one group of entities: a table on disk or its checkpoint is corrupted, so the replica refills from
+     * another member.
+     *
+     * @since 0.3.0
+     */
+    DAMAGED_TABLE
 }

@@ -51,7 +51,8 @@ final class Simulate implements Callable<Integer> {
     @Option(
             names = "--machine",
             paramLabel = "NAME",
-            description = "REGISTERS, JOBS with timers, effects and keys, or SHARDS, a whole sharded service"
+            description = "REGISTERS, JOBS with timers, effects and keys, SHARDS, a whole sharded service, ENTITIES"
+                    + " with tables in the heap and on disk, or SHARDED_ENTITIES"
                     + " (default: MIXED, one of the first two for each seed).")
     private BuiltInMachine machine = BuiltInMachine.MIXED;
 
@@ -67,7 +68,7 @@ final class Simulate implements Callable<Integer> {
     @Option(
             names = "--waiters",
             paramLabel = "N",
-            description = "Callers that wait for changes, with SHARDS (default: 0).")
+            description = "Callers that wait for changes, in a sharded service (default: 0).")
     private int waiters;
 
     @Option(
@@ -79,7 +80,7 @@ final class Simulate implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "Simulated seconds with faults (default: 10, or 30 with SHARDS).")
+            description = "Simulated seconds with faults (default: 10, or 30 in a sharded service).")
     private @Nullable Integer seconds;
 
     @Option(
@@ -118,7 +119,7 @@ final class Simulate implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         // Refuses invalid options before any thread starts.
         var unused = configured(
-                machine == BuiltInMachine.SHARDS
+                machine.isSharded()
                         ? SimulatedCluster.of(new Accounts(1).service())
                         : SimulatedCluster.of(Registers.machine()));
         if (threads < 1) {
@@ -147,7 +148,7 @@ final class Simulate implements Callable<Integer> {
             SimulatedCluster<?> cluster = plain.nodes(nodes)
                     .callers(callers)
                     .waiters(waiters)
-                    .lasting(Duration.ofSeconds(seconds != null ? seconds : machine == BuiltInMachine.SHARDS ? 30 : 10))
+                    .lasting(Duration.ofSeconds(seconds != null ? seconds : machine.isSharded() ? 30 : 10))
                     .syncDelay(Duration.ofMillis(syncDelayMillis))
                     .faults((quiet ? List.<Fault>of() : List.copyOf(faults)).toArray(Fault[]::new));
             return groups == null ? cluster : cluster.groups(groups);

@@ -52,6 +52,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A state machine with timers, effects, idempotency keys, a version or {@code rejectingOnException} runs at the
  * latest feature level. Timers are not declared, so the first one may make the run start again from its beginning.
  *
+ * <p>A machine of {@link io.murmuration.machine.Entities} runs at that level too. Each process keeps its table in the
+ * heap or on a simulated disk, as the seed determines, and invariants can read all entities. Every snapshot is checked
+ * entity by entity, so a workload with few keys runs faster.
+ *
  * @param <S> the type of the state; it needs an {@code equals} that compares contents
  * @since 0.1.0
  */

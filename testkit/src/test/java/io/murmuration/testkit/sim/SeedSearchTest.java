@@ -22,6 +22,9 @@ final class SeedSearchTest {
     private static final long EXTENDED_SEEDS = 400;
     private static final long SHARDED_EXTENDED_SEEDS = 40;
     private static final long WAITERS_EXTENDED_SEEDS = 10;
+    private static final long ENTITIES_QUICK_SEEDS = 4;
+    private static final long ENTITIES_EXTENDED_SEEDS = 40;
+    private static final long SHARDED_ENTITIES_EXTENDED_SEEDS = 4;
     private static final long SEEDS = Long.getLong("murmuration.seeds", 2_000);
 
     /** Seed 1 runs the registers, and seed 2 the jobs. */
@@ -110,9 +113,37 @@ final class SeedSearchTest {
         searchShards(WAITERS_EXTENDED_SEEDS + 1, SEEDS / 10, 8);
     }
 
+    @Test
+    void holdsWithEntities() throws InterruptedException {
+        searchMachine("ENTITIES", 1, ENTITIES_QUICK_SEEDS, 0);
+    }
+
+    @Test
+    @Tag("extended")
+    void holdsInMoreSeedsWithEntities() throws InterruptedException {
+        searchMachine("ENTITIES", ENTITIES_QUICK_SEEDS + 1, ENTITIES_EXTENDED_SEEDS, 0);
+        searchMachine("SHARDED_ENTITIES", 1, SHARDED_ENTITIES_EXTENDED_SEEDS, 2);
+    }
+
+    @Test
+    @Tag("slow")
+    void holdsInTheRemainingSeedsWithEntities() throws InterruptedException {
+        searchMachine("ENTITIES", ENTITIES_EXTENDED_SEEDS + 1, SEEDS / 2, 0);
+    }
+
+    @Test
+    @Tag("slow")
+    void holdsInTheRemainingSeedsWithShardedEntities() throws InterruptedException {
+        searchMachine("SHARDED_ENTITIES", SHARDED_ENTITIES_EXTENDED_SEEDS + 1, SEEDS / 20, 2);
+    }
+
     private static void searchShards(long first, long last, int waiters) throws InterruptedException {
+        searchMachine("SHARDS", first, last, waiters);
+    }
+
+    private static void searchMachine(String machine, long first, long last, int waiters) throws InterruptedException {
         CommandLine line = Simulate.commandLine();
-        line.parseArgs("--machine", "SHARDS", "--waiters", String.valueOf(waiters));
+        line.parseArgs("--machine", machine, "--waiters", String.valueOf(waiters));
         Simulate simulate = line.getCommand();
         SeedRunner runner = new SeedRunner(simulate::run, Runtime.getRuntime().availableProcessors());
 

@@ -96,6 +96,7 @@ final class OutcomeChecker {
 
     /** Rethrows a violation that was found inside a fold. */
     void stepped() {
+        group.codec().rethrow();
         if (violation != null) {
             throw violation;
         }

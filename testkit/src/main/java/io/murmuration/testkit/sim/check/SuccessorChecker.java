@@ -107,7 +107,7 @@ public final class SuccessorChecker implements SimObserver {
             throw Invariant.LEADER_COMPLETENESS.violatedBy(
                     node.name() + " ends at " + machine.applied() + ", but index " + highestNew + " was committed.");
         }
-        requireState(node, machine.applied().index(), machine.state());
+        requireState(node, machine.applied().index(), node.state());
     }
 
     @Override
@@ -184,7 +184,7 @@ public final class SuccessorChecker implements SimObserver {
                     "The log of " + node.name() + " begins after " + log.base() + " instead of " + point.last() + ".");
         }
         if (machine.hasState() && machine.applied().equals(point.last())) {
-            requireState(node, point.last().index(), machine.state());
+            requireState(node, point.last().index(), node.state());
         }
     }
 

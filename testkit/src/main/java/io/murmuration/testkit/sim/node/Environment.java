@@ -5,6 +5,7 @@ import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +85,16 @@ public interface Environment {
     /** Creates the runner of a new replica's effect handlers, or returns null if there are none. */
     default @Nullable EffectRunner effects(SimNode node) {
         return null;
+    }
+
+    /** Where the nodes keep their entities. */
+    default TableProfile tables() {
+        throw new UnsupportedOperationException("This environment has no machine of entities.");
+    }
+
+    /** The application's own command inside a logged one. */
+    default Object unwrapped(Command<?> command) {
+        return command;
     }
 
     /** Whether a replica may get an entry that no dry run of its own release and history has accepted. */

@@ -255,6 +255,14 @@ public final class FaultProfile {
         }
     }
 
+    /** Uses a separate random stream. Only for a machine of entities. */
+    public void drawTableDamage(Set<Fault> allowed, SimRandom random) {
+        boolean few = allowed.size() <= FEW;
+        if (random.chance(few ? NAMED : 0.5) && allowed.contains(Fault.DAMAGED_TABLE) && (few || !faults.isEmpty())) {
+            faults.add(Fault.DAMAGED_TABLE);
+        }
+    }
+
     public long memoryBytesMax() {
         return memoryBytesMax;
     }

@@ -77,6 +77,9 @@ public enum Invariant {
     PLACEMENT_SETTLES("After the faults end, the map becomes balanced, matches the groups and stops changing."),
     TRUE_WAIT("A wait ends only with an answer that satisfies it, at its timeout, or when its service stops."),
     WAITERS_WAKE("A waiter sees every lasting change, even on a replica that is cut off, and is freed at its end."),
+    TABLE_INTACT("A table of entities can be read and restarted from, unless a fault has corrupted it."),
+    TABLE_REFILLS("A replica whose table is corrupt takes another member's state."),
+    TABLE_BOUNDED("Unwritten changes stay within their budget, and no table, cursor or checkpoint outlasts its use."),
     LAW("Every state satisfies the predicates passed to always(), and no assertion of a handler fails."),
     LIVENESS("After the faults end, a leader is elected, every call completes, and all replicas converge (§5.6).");
 

@@ -68,6 +68,14 @@ public sealed interface Message {
         }
     }
 
+    /** Background work on a table of entities has ended. */
+    record Continued(String what, Runnable action) implements Message {
+        @Override
+        public String toString() {
+            return "Continued[" + what + "]";
+        }
+    }
+
     /** A heartbeat or heartbeat reply, for the node's batch to another node. */
     record Post(String group, String node, Wire wire) implements Message {}
 

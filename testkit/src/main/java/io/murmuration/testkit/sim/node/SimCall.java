@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.node;
 
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated client's command or read, or an operator's admin request, with its outcome. Not thread-safe. */
@@ -42,6 +43,9 @@ public final class SimCall {
 
     /** The command's idempotency key, or null. Set before the call is submitted. */
     public @Nullable String key;
+
+    /** The query of a read, or null if it returns the whole state. */
+    public @Nullable Query<?> query;
 
     /** Whether the answer is that of an earlier call with the same key. */
     public boolean deduplicated;

@@ -10,7 +10,9 @@ import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.Reordered;
+import io.murmuration.testkit.sim.Violation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimCodec implements Codec {
     private static final int SNAPSHOT_BYTES_MAX = 5_000;
+    /** Most chunks of a snapshot of entities should hold rows. */
+    private static final int HEAD_BYTES_MAX = 500;
+
     /** Chosen so that block boundaries differ from chunk boundaries. */
     private static final int BLOCK_BYTES = 700;
 
@@ -44,11 +49,14 @@ public final class SimCodec implements Codec {
     private final Map<Encoded, SimCall> calls = new HashMap<>();
     private final @Nullable Codec production;
     private final List<Class<?>> effects;
+    private final boolean entities;
+    private @Nullable Violation refusedEntity;
     private int weight;
     private boolean upgrading;
     private boolean mutable;
 
-    SimCodec(@Nullable Codec production, List<Class<?>> effects) {
+    SimCodec(@Nullable Codec production, List<Class<?>> effects, boolean entities) {
+        this.entities = entities;
         this.effects = effects;
         this.production = production;
     }
@@ -127,7 +135,7 @@ public final class SimCodec implements Codec {
 
     @Override
     public int featureLevel(Encoded command) {
-        if (Intervention.of(command) != null) {
+        if (entities || Intervention.of(command) != null) {
             return FeatureLevel.PENDING_WORK;
         }
         return KeyedCommand.isKeyed(command) ? FeatureLevel.MANAGED_STATE : command.serializer();
@@ -141,6 +149,24 @@ public final class SimCodec implements Codec {
             check(what, value, codec -> codec.encode(value));
         }
         return shared(value);
+    }
+
+    @Override
+    public Encoded encodeEntity(Object entity) {
+        try {
+            check("The entity", entity, codec -> codec.encodeEntity(entity));
+        } catch (Violation refused) {
+            refusedEntity = refused;
+            throw refused;
+        }
+        return shared(entity);
+    }
+
+    /** Throws the violation of an entity that could not be encoded, which a dry run takes for the fold's exception. */
+    public void rethrow() {
+        if (refusedEntity != null) {
+            throw refusedEntity;
+        }
     }
 
     @Override
@@ -161,12 +187,13 @@ public final class SimCodec implements Codec {
 
     /** Checks that the production codec could write a snapshot of this state. */
     public void requireSnapshot(Object state) {
-        check("The state", state, codec -> codec.encodeState(state, Integer.MAX_VALUE));
+        check("The state", state, codec -> codec.encodeState(EntityState.withoutTable(state), Integer.MAX_VALUE));
     }
 
+    /** A table of entities is immutable, whatever it holds. */
     @Override
     public boolean isImmutable(Object value) {
-        return !mutable && (production == null || production.isImmutable(value));
+        return entities || (!mutable && (production == null || production.isImmutable(value)));
     }
 
     private void check(String what, Object value, Consumer<Codec> encoding) {
@@ -201,7 +228,7 @@ public final class SimCodec implements Codec {
     public Blocks encodeSnapshot(Record snapshot) {
         int number = snapshots.size();
         snapshots.add(snapshot);
-        byte[] bytes = new byte[Integer.BYTES + number * 131 % SNAPSHOT_BYTES_MAX];
+        byte[] bytes = new byte[Integer.BYTES + number * 131 % (entities ? HEAD_BYTES_MAX : SNAPSHOT_BYTES_MAX)];
         Arrays.fill(bytes, (byte) number);
         ByteBuffer.wrap(bytes).putInt(number);
         Blocks whole = Blocks.of(bytes);

@@ -11,6 +11,7 @@ import io.murmuration.core.model.storage.LastBallot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,12 @@ public final class SimDisk {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final ArrayDeque<Obsolete> obsolete = new ArrayDeque<>();
     private final TreeMap<Long, Blocks> snapshots = new TreeMap<>();
+    private final SimTableDisk tables = new SimTableDisk(this);
     private JournalPrefix prefix = new JournalPrefix();
     private int deleted;
     private long saved;
+    private long savesBegun;
+    private long savesEnded;
     private int synced;
     private int syncing;
     private boolean busy;
@@ -102,7 +106,7 @@ public final class SimDisk {
         snapshots.pollLastEntry();
     }
 
-    /** Whether the log's base needs a snapshot that is no longer readable. */
+    /** Whether the log's base needs a snapshot that is no longer readable, or a table of entities is corrupt. */
     public boolean withoutState() {
         long base = 0;
         for (StoreRecord record : records) {
@@ -112,7 +116,33 @@ public final class SimDisk {
                 base = installed.base().last().index();
             }
         }
-        return base > 0 && (snapshots.isEmpty() || snapshots.lastKey() < base);
+        return tables.isDamaged()
+                || (base > 0 && snapshots.tailMap(base, true).values().stream().noneMatch(tables::isIntact));
+    }
+
+    /** The newest snapshot that can be read with all its entities, or null. */
+    public @Nullable Blocks newestSnapshot() {
+        return snapshots.descendingMap().values().stream()
+                .filter(tables::isIntact)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the number for {@link #saveInOrder}. */
+    long beginSave() {
+        return ++savesBegun;
+    }
+
+    /** The save of a stopped replica may end late, but not after a later save or an erasure. */
+    void saveInOrder(long number, long index, Blocks bytes) {
+        if (number > savesEnded) {
+            savesEnded = number;
+            save(index, bytes);
+        }
+    }
+
+    public SimTableDisk tables() {
+        return tables;
     }
 
     void save(long index, Blocks bytes) {
@@ -147,6 +177,7 @@ public final class SimDisk {
             records.remove(records.size() - 1);
         }
         waiting.clear();
+        tables.crash();
         busy = false;
         ballot = null;
     }
@@ -155,6 +186,7 @@ public final class SimDisk {
     public void wipe() {
         records.clear();
         snapshots.clear();
+        tables.replace(Map.of());
         saved = 0;
         deleted = 0;
         synced = 0;
@@ -227,9 +259,11 @@ public final class SimDisk {
         synced = count();
     }
 
-    /** Deletes the snapshots, and the records up to this number. */
+    /** Deletes the snapshots, the tables, and the records up to this number. */
     void erase(int upTo) {
         snapshots.clear();
+        tables.replace(Map.of());
+        savesEnded = savesBegun;
         saved = 0;
         synced = count();
         if (upTo > deleted) {
@@ -266,10 +300,15 @@ public final class SimDisk {
     }
 
     /** A backup of the durable contents. */
-    public record Copy(List<StoreRecord> records, int deleted, NavigableMap<Long, Blocks> snapshots, long saved) {}
+    public record Copy(
+            List<StoreRecord> records,
+            int deleted,
+            NavigableMap<Long, Blocks> snapshots,
+            long saved,
+            Map<String, SimTableDisk.Source> sources) {}
 
     public Copy copy() {
-        return new Copy(List.copyOf(durable(0)), deleted, new TreeMap<>(snapshots), saved);
+        return new Copy(List.copyOf(durable(0)), deleted, new TreeMap<>(snapshots), saved, tables.copy());
     }
 
     /** Replaces the contents while the node is down. */
@@ -277,6 +316,7 @@ public final class SimDisk {
         wipe();
         records.addAll(copy.records());
         snapshots.putAll(copy.snapshots());
+        tables.replace(copy.sources());
         deleted = copy.deleted();
         saved = copy.saved();
         synced = count();

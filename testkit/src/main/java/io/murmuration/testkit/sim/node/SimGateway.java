@@ -165,11 +165,14 @@ class SimGateway extends SimActor implements ClientDriver.Host {
     }
 
     /** Runs in the state machine, so the call may have timed out meanwhile. */
-    private void serve(SimCall call, Object state, long applied) {
-        if (call.status == SimCall.Status.OPEN) {
-            node.environment().observer().read(node, call, state, applied);
-            node.end(call, SimCall.Status.OK, applied, state);
+    private void serve(SimCall call, Object live, long applied) {
+        if (call.status != SimCall.Status.OPEN) {
+            return;
         }
+        Object state = node.detached(live);
+        node.environment().observer().read(node, call, state, applied);
+        EntityReads.check(node, call.query, live, state);
+        node.end(call, SimCall.Status.OK, applied, state);
     }
 
     @Override

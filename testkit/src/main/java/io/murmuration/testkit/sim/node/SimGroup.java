@@ -43,7 +43,9 @@ public record SimGroup(
                 names,
                 releases,
                 new SimCodec(
-                        production, releases.get(releases.size() - 1).options().effects()),
+                        production,
+                        releases.get(releases.size() - 1).options().effects(),
+                        releases.get(0).options().entities()),
                 electionTimeout,
                 laws);
     }
@@ -56,6 +58,15 @@ public record SimGroup(
     /** Whether a release relies on dry runs to survive a fold that throws. */
     public boolean rejectsOnException() {
         return releases.stream().anyMatch(release -> release.options().rejectsOnException());
+    }
+
+    public boolean hasEntities() {
+        return machine().options().entities();
+    }
+
+    /** Whether commands must wait for the latest feature level. */
+    public boolean needsLatestLevel() {
+        return rejectsOnException() || hasEntities();
     }
 
     public SimGroup named(String other) {

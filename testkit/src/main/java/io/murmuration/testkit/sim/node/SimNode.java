@@ -23,6 +23,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.machine.spi.EntityState;
 import java.io.StreamCorruptedException;
 import java.util.List;
 import java.util.Objects;
@@ -253,6 +254,11 @@ public final class SimNode {
 
     long unfoldable() {
         return running(lifecycle).unfoldable();
+    }
+
+    /** Whether the replica ignores its own state until it has another member's. */
+    boolean reseeds() {
+        return lifecycle != null && lifecycle.reseeds();
     }
 
     /** Stands in for the production TombstoneActor. */
@@ -619,6 +625,17 @@ public final class SimNode {
     public @Nullable Machine<?> machine() {
         SimReplicaActors actors = actors();
         return actors == null ? null : actors.machine();
+    }
+
+    /** The state of the running replica, for checks. */
+    public Object state() {
+        return detached(Objects.requireNonNull(machine()).state());
+    }
+
+    /** Returns a state of this replica in a form that stays readable, even if its table is corrupt. */
+    public Object detached(@Nullable Object state) {
+        Object present = Objects.requireNonNull(state);
+        return EntityState.in(present) == null ? present : disk.tables().inspect(() -> EntityState.detached(present));
     }
 
     /** Whether the Log is leading. */

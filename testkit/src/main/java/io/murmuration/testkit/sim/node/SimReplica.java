@@ -3,15 +3,14 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.driver.ReplicaLifecycle;
+import io.murmuration.core.apply.Image;
 import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.StartingPoint;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -26,7 +25,8 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
     private @Nullable Bootstrap bootstrap;
     private @Nullable ReplicaId replica;
     private @Nullable StartingPoint point;
-    private @Nullable Snapshot newest;
+    private @Nullable Image<?> newest;
+    private @Nullable SimTables tables;
     private @Nullable SimReplicaActors actors;
 
     SimReplica(SimNode node, ReplicaLifecycle lifecycle) {
@@ -60,6 +60,9 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
         if (actors != null) {
             actors.stop();
         }
+        if (tables != null && node.up()) {
+            node.environment().aside(node, "has closed its tables", tables.snapshots::close);
+        }
     }
 
     void receive(ActorKind to, Object message) {
@@ -90,23 +93,32 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
 
     private void startFromDisk() {
         Recovered journal = Objects.requireNonNull(lifecycle.driver()).journal();
-        Map.Entry<Long, Blocks> stored = node.disk().snapshots().lastEntry();
+
         SimSnapshotReader reader = new SimSnapshotReader(node, Objects.requireNonNull(groupId()), journal.founded());
-        Snapshot snapshot = stored == null ? null : reader.read(stored.getValue());
+        tables = node.group().hasEntities() ? SimTables.open(reader) : null;
+        boolean reseeds = tables != null && node.reseeds();
+        Image<?> snapshot = reseeds ? null : tables != null ? tables.loadNewest() : loadNewest(reader);
         point = snapshot == null
                 ? StartingPoint.of(journal, EntryId.NONE, Members.NONE)
                 : StartingPoint.of(journal, snapshot.last(), snapshot.members());
-        if ((snapshot == null ? 0 : snapshot.last().index()) < node.unfoldable()) {
+        if (reseeds || (snapshot == null ? 0 : snapshot.last().index()) < node.unfoldable()) {
             point = StartingPoint.withoutState(journal);
         }
         newest = point.state() == StartingPoint.State.SNAPSHOT ? snapshot : null;
         lifecycle.startFrom(point);
     }
 
+    private @Nullable Image<?> loadNewest(SimSnapshotReader reader) {
+        Blocks stored = node.disk().newestSnapshot();
+        return stored == null
+                ? null
+                : Image.of(reader.read(stored), node.group().codec());
+    }
+
     @Override
     public void startActors() {
         ReplicaId id = Objects.requireNonNull(replica);
-        actors = new SimReplicaActors(node, id, Objects.requireNonNull(point), newest, random.split());
+        actors = new SimReplicaActors(node, id, Objects.requireNonNull(point), newest, tables, random.split());
         node.admitted();
         node.environment().observer().inForce(node, actors.log().members().inForce());
         node.host().registers(node);

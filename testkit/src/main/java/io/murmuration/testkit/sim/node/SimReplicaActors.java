@@ -21,7 +21,6 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
-import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.StartingPoint;
@@ -55,15 +54,20 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
     /** The last entry when the Log was asked to lead. Null once that is reported to the observer. */
     private @Nullable EntryId leadsFrom;
 
-    /** {@code newest} is the snapshot that the replica starts from, if any. */
+    /** {@code newest} is the snapshot that the replica starts from, if any. {@code tables} is null without entities. */
     SimReplicaActors(
-            SimNode node, ReplicaId replica, StartingPoint point, @Nullable Snapshot newest, SimRandom random) {
+            SimNode node,
+            ReplicaId replica,
+            StartingPoint point,
+            @Nullable Image<?> newest,
+            @Nullable SimTables tables,
+            SimRandom random) {
         this.node = node;
         SimGroup group = node.group();
         Environment environment = node.environment();
         Recovered journal = point.recovered();
         MemoryBudget memory = node.host().memory();
-        this.machine = machine(environment.machine(node), replica, point, newest);
+        this.machine = machine(environment.machine(node), replica, point, newest, tables);
         this.machineDriver = new MachineDriver(
                 replica,
                 machine,
@@ -79,11 +83,15 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 super.beforeEffect(effect);
             }
         });
-        Held held = newest == null ? null : held(replica, newest);
-        SnapshotSettings settings = new SnapshotSettings(
-                environment.limits().chunkBytes(), group.electionTimeout(), NodeLimits.SNAPSHOT_BYTES_MAX);
-        this.snapshots =
-                new SimSnapshots(node, replica, new Snapshots(replica.self(), settings, held), journal.founded());
+        SnapshotSettings settings = tables != null
+                ? tables.settings()
+                : new SnapshotSettings(
+                        environment.limits().chunkBytes(), group.electionTimeout(), NodeLimits.SNAPSHOT_BYTES_MAX);
+        Held held = newest == null ? null : held(replica, newest.last(), settings);
+        Snapshots core = new Snapshots(replica.self(), settings, held);
+        this.snapshots = tables == null
+                ? new SimSnapshots(node, replica, core, journal.founded())
+                : new SimTableSnapshots(node, replica, core, journal.founded(), tables);
         this.election = new Election(
                 replica.self(), environment.election(node, group.electionTimeout()), journal.ballot(), random);
         this.electionDriver = new ElectionDriver(
@@ -110,13 +118,21 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
     }
 
     private <S> Machine<S> machine(
-            StateMachine<S> application, ReplicaId replica, StartingPoint point, @Nullable Snapshot newest) {
+            StateMachine<S> application,
+            ReplicaId replica,
+            StartingPoint point,
+            @Nullable Image<?> newest,
+            @Nullable SimTables tables) {
         Redeployment codec = new Redeployment(node.group().codec(), node.release());
+        StateMachine.Observer checks = tables != null
+                ? new EntityFolds(node)
+                : (command, meta, before, result) ->
+                        node.environment().observer().folded(node, command, meta, before, result);
         StateMachine<S> observed = application.observed((command, meta, before, result) -> {
             if (!result.actions().isEmpty()) {
                 node.environment().acts();
             }
-            node.environment().observer().folded(node, command, meta, before, result);
+            checks.folded(command, meta, before, result);
         });
         Blueprint<S> blueprint = new Blueprint<>(
                         replica.group(),
@@ -126,8 +142,12 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                         node.environment().limits().machine())
                 .withId(replica.id());
         Machine<S> core = switch (point.state()) {
-            case INITIAL -> new Machine<>(blueprint, point.recovered().baseMembers());
-            case SNAPSHOT -> Machine.restored(blueprint, Image.of(Objects.requireNonNull(newest), codec));
+            case INITIAL ->
+                new Machine<>(
+                        blueprint,
+                        point.recovered().baseMembers(),
+                        tables == null ? observed.initial() : tables.snapshots.initial(observed.initial()));
+            case SNAPSHOT -> Machine.restored(blueprint, Objects.requireNonNull(newest));
             case LOST -> Machine.withoutState(blueprint);
         };
         core.serveReadsFrom(point.recovered().commit());
@@ -154,11 +174,10 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                         environment.machine(node).options().version()));
     }
 
-    private Held held(ReplicaId replica, Snapshot stored) {
-        Blocks bytes =
-                Objects.requireNonNull(node.disk().snapshots().get(stored.last().index()));
+    private Held held(ReplicaId replica, EntryId last, SnapshotSettings settings) {
+        Blocks bytes = Objects.requireNonNull(node.disk().snapshots().get(last.index()));
         return new Held(
-                new SnapshotId(replica.self(), stored.last().index(), bytes.checksum()), stored.last(), bytes.size());
+                new SnapshotId(replica.self(), last.index(), bytes.checksum()), last, settings.transferBytes(bytes));
     }
 
     void start() {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.table.TableExport;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Succession;
@@ -7,17 +8,26 @@ import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
+import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.machine.StateMachine;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a replica's snapshots, as SnapshotCoder does in production. */
 public record SimSnapshotReader(SimNode node, UUID group, Members founded) {
 
-    /** Applies the predecessor's entries if this is the first snapshot of a restored or recovered group. */
+    /**
+     * Applies the predecessor's entries if this is the first snapshot of a restored or recovered group. Any entities
+     * become part of the state.
+     */
     public Snapshot read(Blocks bytes) {
         SimCodec codec = node.group().codec();
+        if (node.group().hasEntities()) {
+            Image<?> image = SimTables.offline(this, tables -> tables.decode(bytes));
+            return image.withState(node.detached(image.state())).encoded(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX);
+        }
         Record stored = codec.snapshot(bytes);
         if (!(stored instanceof SuccessorSnapshot successor)) {
             return (Snapshot) stored;
@@ -25,6 +35,31 @@ public record SimSnapshotReader(SimNode node, UUID group, Members founded) {
         Image<?> previous = successor.previous().size() == 0 ? null : Image.of(read(successor.previous()), codec);
         return succeed(node.environment().machine(node), previous, successor)
                 .encoded(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX);
+    }
+
+    /** Returns a stored snapshot as a backup holds it, with all its entities. */
+    public Blocks exported(Blocks stored) {
+        if (!TableEnvelope.hasSource(stored)) {
+            return stored;
+        }
+        return SimTables.offline(this, tables -> {
+            // Only the source of a snapshot that has been loaded can be exported.
+            tables.decode(stored);
+            try (TableExport export = Objects.requireNonNull(tables.export(stored));
+                    TableExport.Stream stream = export.open()) {
+                return Blocks.of(stream.next(Integer.MAX_VALUE));
+            }
+        });
+    }
+
+    /** Decodes the head of a snapshot of entities. {@code complete} adds those to the innermost image. */
+    Image<?> image(Blocks head, UnaryOperator<Image<?>> complete) {
+        Record stored = node.group().codec().snapshot(head);
+        if (!(stored instanceof SuccessorSnapshot successor)) {
+            return complete.apply(Image.of((Snapshot) stored, node.group().codec()));
+        }
+        Image<?> previous = successor.previous().size() == 0 ? null : image(successor.previous(), complete);
+        return succeed(node.environment().machine(node), previous, successor);
     }
 
     private <S> Image<S> succeed(StateMachine<S> machine, @Nullable Image<?> previous, SuccessorSnapshot successor) {

@@ -13,11 +13,11 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /** Runs a {@link SnapshotsDriver}. Encoding and disk access take simulated time. Not thread-safe. */
-final class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
+class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
     private final UUID group;
     private final SimCodec codec;
     private final SimSnapshotReader reader;
-    private final SnapshotsDriver driver;
+    final SnapshotsDriver driver;
 
     SimSnapshots(SimNode node, ReplicaId replica, Snapshots core, Members founded) {
         super(node, ActorKind.SNAPSHOTS);

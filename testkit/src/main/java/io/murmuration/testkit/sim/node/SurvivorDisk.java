@@ -14,10 +14,7 @@ import io.murmuration.core.model.storage.SuccessorRecords;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and rewrites the disk of a stopped node, as {@code murmuration recover} does. Not thread-safe. */
@@ -38,8 +35,8 @@ public final class SurvivorDisk {
         stored.forEach(replay::add);
         Recovered read = replay.result();
         reader = new SimSnapshotReader(node, Objects.requireNonNull(read.group()), read.founded());
-        Map.Entry<Long, Blocks> newest = disk.snapshots().lastEntry();
-        bytes = newest == null ? Blocks.of(new byte[0]) : newest.getValue();
+        Blocks newest = node.disk().newestSnapshot();
+        bytes = newest == null ? Blocks.of(new byte[0]) : newest;
         snapshot = newest == null ? null : reader.read(bytes);
         covered = snapshot == null ? EntryId.NONE : snapshot.last();
         journal = StartingPoint.of(read, covered, snapshot == null ? Members.NONE : snapshot.members())
@@ -55,9 +52,7 @@ public final class SurvivorDisk {
                 journal, point, new Peer(node.name(), random.uuid()), point.groupId(random.uuid())));
         SuccessorSnapshot content =
                 new SuccessorSnapshot(point, SuccessorRecords.tail(journal, covered.index()), bytes);
-        NavigableMap<Long, Blocks> snapshots = new TreeMap<>();
-        snapshots.put(start.index(), node.group().codec().encodeSnapshot(content));
-        node.disk().restore(new SimDisk.Copy(records, 0, snapshots, start.index()));
+        SuccessorDisk.recover(node, records, content);
         return point;
     }
 }

@@ -23,7 +23,8 @@ final class FaultInjector {
             Fault.DAMAGED_SNAPSHOT,
             Fault.WIPE,
             Fault.CLOCK_DRIFT,
-            Fault.CLOCK_JUMP);
+            Fault.CLOCK_JUMP,
+            Fault.DAMAGED_TABLE);
 
     /** With this mean, a third of all partitions, pauses and outages outlast an election. */
     private static final int LASTING_TIMEOUTS = 2;
@@ -57,6 +58,11 @@ final class FaultInjector {
 
     void calm() {
         calm = true;
+        for (SimNode node : simulation.replicas()) {
+            if (node.disk().tables().revealDamage()) {
+                simulation.kill(node, "its operator checks its tables", 0);
+            }
+        }
         hints.calm();
     }
 
@@ -118,6 +124,11 @@ final class FaultInjector {
             case DAMAGED_SNAPSHOT -> {
                 if (mayLose(node)) {
                     damageSnapshot(node, lasting);
+                }
+            }
+            case DAMAGED_TABLE -> {
+                if (mayLose(node)) {
+                    damageTable(node, lasting);
                 }
             }
             case WIPE -> {
@@ -216,6 +227,17 @@ final class FaultInjector {
         node.disk().damageSnapshot();
         if (random.nextBoolean()) {
             simulation.kill(node, "its machine restarts", down);
+        }
+    }
+
+    private void damageTable(SimNode node, long down) {
+        if (random.chance(0.25)) {
+            simulation.kill(node, "its machine restarts", down);
+            simulation.trace("an older checkpoint replaces the newest of " + node.label());
+            node.disk().tables().tamper(random);
+        } else {
+            simulation.trace("the table of " + node.label() + " is corrupted");
+            node.disk().tables().damage(random);
         }
     }
 

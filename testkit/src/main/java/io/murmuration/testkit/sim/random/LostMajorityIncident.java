@@ -99,7 +99,7 @@ final class LostMajorityIncident extends SuccessorIncident {
                 advance(disk.journal.last().index(), disk.journal.ballot().term()));
         simulation.trace(survivor.name() + " is recovered up to " + disk.journal.last() + ": " + point);
         Machine<?> replayed = replay(disk.reader.blueprint(group.machine(survivor)), disk.snapshot, disk.journal);
-        checker.expect(point, replayed.state(), replayed.time(), replayed.managed());
+        checker.expect(point, survivor.detached(replayed.state()), replayed.time(), replayed.managed());
         checker.wiped(survivor);
     }
 

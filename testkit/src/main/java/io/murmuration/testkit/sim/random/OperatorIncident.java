@@ -192,7 +192,8 @@ abstract class OperatorIncident {
                 .orElse(null);
         ReplicatedLog log = leader == null ? null : leader.log();
         Machine<?> expected = leader == null ? null : leader.machine();
-        return log != null
+        return leader != null
+                && log != null
                 && expected != null
                 && !members().joint()
                 && voters.stream().allMatch(node -> {
@@ -201,7 +202,7 @@ abstract class OperatorIncident {
                             && members().voters().contains(node.self())
                             && machine.applied().equals(log.last())
                             && machine.chain() == expected.chain()
-                            && machine.state().equals(expected.state());
+                            && node.state().equals(leader.state());
                 });
     }
 

@@ -117,7 +117,7 @@ final class OutsideWorld {
                 lose(node, stage);
                 return stage;
             }
-            Object result = incident ? results.get(effect) : handle(effect, delivery);
+            Object result = isSent(effect) ? effect : incident ? results.get(effect) : handle(effect, delivery);
             refused.remove(delivery.id());
             simulation.tally().handled(delivery.id());
             if (fails()) {
@@ -134,6 +134,13 @@ final class OutsideWorld {
             };
         }
         return stage;
+    }
+
+    /** A command that an entity emits needs no handler, and is its own result. */
+    private boolean isSent(Object effect) {
+        return simulation.group().hasEntities()
+                && effect instanceof Command<?>
+                && handlerOf(effect.getClass()).isEmpty();
     }
 
     private boolean fails() {

@@ -15,6 +15,7 @@ import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimCall;
 import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.SimTableDisk;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -106,6 +107,9 @@ final class RecoveryChecker {
         if (simulation.managed() && group.checker().managed().isActive()) {
             new IdleGroupChecker(simulation, group, awaitHealthy()).demand();
         }
+        if (group.group().hasEntities()) {
+            awaitHealthy().forEach(this::requireNoLeak);
+        }
         if (members().featureLevel() >= FeatureLevel.LINEAGE) {
             await(this::removedNodesKnow, "a removed node does not report its removal");
         }
@@ -115,6 +119,20 @@ final class RecoveryChecker {
                 simulation.runUntil(simulation.now() + timeout);
             }
             require(preferredLeads(), "no voter with the highest priority is leader after " + waitMax / timeout + " T");
+        }
+    }
+
+    /** A served snapshot stays open until no node has asked for it for a while. */
+    private void requireNoLeak(SimNode node) {
+        for (int waited = 0; ; waited++) {
+            String leak = node.disk().tables().leak(true);
+            if (leak == null) {
+                return;
+            }
+            if (waited == SimTableDisk.RELEASE_TIMEOUTS) {
+                throw Invariant.TABLE_BOUNDED.violatedBy(node.name() + " keeps " + leak + ".");
+            }
+            simulation.runUntil(simulation.now() + timeout);
         }
     }
 
@@ -286,11 +304,14 @@ final class RecoveryChecker {
     /** Checks that the state, log time, outcome hash and sessions are the same on all healthy members. */
     private void equal() {
         Machine<?> first = null;
+        Object firstState = null;
         for (SimNode node : healthy()) {
             Machine<?> own = Objects.requireNonNull(node.machine());
             first = first == null ? own : first;
-            group.group().codec().requireSnapshot(own.state());
-            requireEqual(node, "state", own.state(), first.state());
+            Object state = node.state();
+            firstState = firstState == null ? state : firstState;
+            group.group().codec().requireSnapshot(state);
+            requireEqual(node, "state", state, firstState);
             requireEqual(node, "time", own.time(), first.time());
             requireEqual(node, "outcome hash", own.chain(), first.chain());
             requireEqual(

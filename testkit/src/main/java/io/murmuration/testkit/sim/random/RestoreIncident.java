@@ -58,7 +58,7 @@ final class RestoreIncident extends SuccessorIncident {
         restore(last, snapshot);
         if (members.size() > 1 && random.chance(MISTAKE)) {
             simulation.trace("the snapshot of " + last.name() + " is unreadable");
-            last.disk().damageSnapshot();
+            damage(last);
         }
         if (minorityOf(members) > 0 && random.chance(MISTAKE)) {
             simulation.runUntil(simulation.now() + random.around(2 * timeout));
@@ -71,6 +71,14 @@ final class RestoreIncident extends SuccessorIncident {
         grow();
     }
 
+    private void damage(SimNode node) {
+        if (group.group().hasEntities() && random.nextBoolean()) {
+            node.disk().tables().tamper(random);
+        } else {
+            node.disk().damageSnapshot();
+        }
+    }
+
     /** A backup is a stored snapshot. The request is repeated, because the node may have no running replica yet. */
     private Blocks backUp(SimNode source) {
         settle();
@@ -78,11 +86,12 @@ final class RestoreIncident extends SuccessorIncident {
                 () -> {
                     group.clients().lastCommands(List.of(source));
                     source.post(ActorKind.GATEWAY, ActorKind.SNAPSHOTS, new SnapshotsMessage.Requested());
-                    return !source.disk().snapshots().isEmpty();
+                    return source.disk().newestSnapshot() != null;
                 },
                 source.name() + " takes no snapshot for the backup");
         simulation.network().disturb();
-        return source.disk().snapshots().lastEntry().getValue();
+        return new SimSnapshotReader(source, original, Members.NONE)
+                .exported(Objects.requireNonNull(source.disk().newestSnapshot()));
     }
 
     private RestorePoint point(Snapshot backup, List<SimNode> members) {

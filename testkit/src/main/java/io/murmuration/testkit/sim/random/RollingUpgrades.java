@@ -30,7 +30,7 @@ final class RollingUpgrades {
     private final int[] releases;
     private final int lastRelease;
 
-    /** Below the latest level a fold that throws stops the group, so only the releases vary if one may. */
+    /** Below the latest level a fold that throws stops the group, and entities are refused. Then only releases vary. */
     private final boolean mixesLevels;
 
     private boolean calm;
@@ -42,7 +42,7 @@ final class RollingUpgrades {
         this.simulation = simulation;
         this.random = random;
         this.active = simulation.profile().has(Fault.UPGRADE);
-        this.mixesLevels = active && !group.rejectsOnException();
+        this.mixesLevels = active && !group.needsLatestLevel();
         this.levels = new int[nodes];
         Arrays.fill(
                 levels,

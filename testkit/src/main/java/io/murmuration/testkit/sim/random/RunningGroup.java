@@ -19,6 +19,7 @@ import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
 import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.node.TableProfile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,6 +185,11 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     }
 
     @Override
+    public TableProfile tables() {
+        return simulation.tables();
+    }
+
+    @Override
     public boolean mayFailToFold(SimNode node) {
         Machine<?> machine = node.machine();
         boolean withoutDryRuns = machine != null && machine.members().featureLevel() < FeatureLevel.MANAGED_STATE;
@@ -249,9 +255,9 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
         simulation.later(nanos, what, act);
     }
 
-    /** Whether commands must wait, because a fold that throws would stop the group until it has dry runs. */
+    /** Whether commands must wait for the latest level. Until then, a fold that throws would stop the group. */
     boolean awaitsDryRuns() {
-        return group.rejectsOnException() && !invariants.managed().isActive();
+        return group.needsLatestLevel() && !invariants.managed().isActive();
     }
 
     /** Whether an idle period is in progress. */

@@ -16,9 +16,7 @@ import io.murmuration.testkit.sim.node.SimCall;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +41,6 @@ public final class SimClients implements CallLog {
 
     /** By caller: the keyed call that it repeats next. */
     private final @Nullable SimCall[] retries;
-
-    /** A query is a linearizable read, to whose state the query's function is applied. */
-    private final Map<SimCall, Query<?>> queries = new HashMap<>();
 
     private boolean closing;
     private int open;
@@ -90,7 +85,7 @@ public final class SimClients implements CallLog {
 
     @SuppressWarnings("unchecked") // the state was read from a replica of this machine
     private Call describe(SimCall call, int caller) {
-        Query<?> query = queries.get(call);
+        Query<?> query = call.query;
         return Calls.of(group.group().name(), call, caller, query, state -> {
             StateMachine<Object> machine = (StateMachine<Object>) group.machine(group.node(call.node));
             return machine.answer(state, Objects.requireNonNull(query));
@@ -159,9 +154,8 @@ public final class SimClients implements CallLog {
         } else if (read || group.awaitsDryRuns()) {
             Query<?> query = application.workload().query(random, caller % requestedCount);
             call(caller, node, null, null, local && query == null, timeout);
-            if (query != null) {
-                queries.put(history.get(history.size() - 1), query);
-            }
+            // A query is a linearizable read, to whose state the query's function is applied.
+            history.get(history.size() - 1).query = query;
         } else {
             SimCall retry = retries[caller];
             retries[caller] = null;

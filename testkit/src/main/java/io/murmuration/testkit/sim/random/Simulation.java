@@ -18,6 +18,7 @@ import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.StalledActors;
+import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.node.Trace;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,6 +52,7 @@ public final class Simulation {
     private final StallInjector stalls;
     private final IdlePeriods idlePeriods;
     private final RollingUpgrades upgrades;
+    private final TableProfile tables;
     private final Trace trace;
     private final SimRandom mailboxes;
     private final SimRandom drifts;
@@ -104,6 +106,7 @@ public final class Simulation {
         }
         this.comparisons = new SimRandom(~seed + COMPARISONS_SALT);
         profile.drawVerify(leadership.others(allowed), comparisons);
+        this.tables = tables(named, allowed, seed);
         this.managed = application.managed();
         this.upgrades = new RollingUpgrades(this, named, managed, upgrading);
         this.idling = new SimRandom(~seed + 8);
@@ -124,7 +127,7 @@ public final class Simulation {
                 this,
                 0,
                 groupProfile.count > 1 ? first.named(GroupProfile.name(0)) : first,
-                new RunningGroup.Crowd(callers, profile.crowd),
+                new RunningGroup.Crowd(callers, tables.crowd(profile.crowd)),
                 application,
                 root.split(),
                 operatorRandom));
@@ -155,6 +158,13 @@ public final class Simulation {
             nodes().forEach(node -> group.addReplica(node.host(), groupProfile.split()));
             groups.add(group);
         }
+    }
+
+    private TableProfile tables(SimGroup group, Set<Fault> allowed, long seed) {
+        if (group.hasEntities()) {
+            profile.drawTableDamage(leadership.others(allowed), new SimRandom(~seed + 32));
+        }
+        return new TableProfile(Objects.requireNonNull(group.machine().initial()), seed);
     }
 
     private OutsideWorld outsideWorld(
@@ -440,6 +450,7 @@ public final class Simulation {
         stalls.calm();
         idlePeriods.calm();
         upgrades.calm();
+        tables.calm();
         world.calm();
         replicas.forEach(replica -> replica.disk().full(false));
         nodes().stream().filter(node -> !node.up()).forEach(node -> node.host().start());
@@ -502,6 +513,10 @@ public final class Simulation {
 
     RollingUpgrades upgrades() {
         return upgrades;
+    }
+
+    TableProfile tables() {
+        return tables;
     }
 
     OutsideWorld world() {

@@ -1,18 +1,15 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.testkit.sim.check.SuccessorChecker;
-import io.murmuration.testkit.sim.node.SimDisk;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.node.SuccessorDisk;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.UUID;
 
 /** The steps that a restore and a recovery share. Both end with a new group that has all of the old voters' names. */
@@ -42,11 +39,9 @@ abstract class SuccessorIncident extends OperatorIncident {
 
     /** Writes a stopped node's disk, as the tool does. */
     void write(SimNode node, List<StoreRecord> records, SuccessorSnapshot snapshot) {
-        long index = snapshot.start().last().index();
-        NavigableMap<Long, Blocks> snapshots = new TreeMap<>();
-        snapshots.put(index, node.group().codec().encodeSnapshot(snapshot));
+
         checker.wiped(node);
-        node.disk().restore(new SimDisk.Copy(records, 0, snapshots, index));
+        SuccessorDisk.restore(node, records, snapshot);
     }
 
     void awaitLeader() {

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.ForkDetected;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.time.LocalTimeoutException;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Violation;
@@ -35,10 +36,13 @@ public final class ViolationReports {
             node.failed(thrown);
             return;
         }
+        if (thrown instanceof TableFailed failure) {
+            node.disk().tables().requireExplained(node, failure);
+        }
         boolean expected = thrown instanceof FoldFailed
                 ? node.environment().mayFailToFold(node)
                 : thrown instanceof Diverged && node.environment().observer().hasForked();
-        if (!expected && !(thrown instanceof LocalTimeoutException)) {
+        if (!expected && !(thrown instanceof LocalTimeoutException || thrown instanceof TableFailed)) {
             throw new Violation("CORE", String.valueOf(thrown.getMessage()), thrown);
         }
         trace.accept(node.name() + " stops its replica: " + thrown.getMessage());

@@ -9,23 +9,19 @@ import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
-import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.SuccessorRecords;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.FaultProfile;
-import io.murmuration.testkit.sim.node.SimDisk;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.SimSnapshotReader;
+import io.murmuration.testkit.sim.node.SuccessorDisk;
 import io.murmuration.testkit.sim.node.SurvivorDisk;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -168,15 +164,18 @@ final class Operator {
     /** The newest snapshot of a running replica, or null. */
     @Nullable
     Backup backup(SimNode node) {
-        Map.Entry<Long, Blocks> newest = node.disk().snapshots().lastEntry();
+        Blocks newest = node.disk().newestSnapshot();
         UUID group = node.groupId();
         if (newest == null || group == null || node.log() == null) {
             return null;
         }
         SimSnapshotReader reader =
                 new SimSnapshotReader(node, group, journal(node).founded());
-        Snapshot content = reader.read(newest.getValue());
-        return new Backup(group, node.group().codec().encodeSnapshot(content), content);
+        Snapshot content = reader.read(newest);
+        Blocks bytes = node.group().hasEntities()
+                ? reader.exported(newest)
+                : node.group().codec().encodeSnapshot(content);
+        return new Backup(group, bytes, content);
     }
 
     /** Runs {@code murmuration restore} for one group on stopped nodes. */
@@ -189,18 +188,11 @@ final class Operator {
                 backup.content().members().featureLevel(),
                 Predecessors.restoredFrom(backup.group()));
         for (SimProcess member : members) {
-            write(
+            SuccessorDisk.restore(
                     member.node(shard),
                     SuccessorRecords.restored(point, new Peer(member.name(), random.uuid())),
                     new SuccessorSnapshot(point, List.of(), backup.bytes()));
         }
-    }
-
-    private static void write(SimNode node, List<StoreRecord> records, SuccessorSnapshot snapshot) {
-        long index = snapshot.start().last().index();
-        NavigableMap<Long, Blocks> snapshots = new TreeMap<>();
-        snapshots.put(index, node.group().codec().encodeSnapshot(snapshot));
-        node.disk().restore(new SimDisk.Copy(records, 0, snapshots, index));
     }
 
     /** Restarts a halted replica with its {@code murmuration.keep-history} token. */

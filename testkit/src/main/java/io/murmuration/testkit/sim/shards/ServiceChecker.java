@@ -7,7 +7,10 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.shard.ShardState;
+import io.murmuration.testkit.sim.node.EntityReads;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
@@ -176,6 +179,17 @@ final class ServiceChecker implements SimObserver {
         seen[shard] = history.length > seen[shard].length ? history : seen[shard];
     }
 
+    /** Compares what a table of entities has answered with the state that its history has led to. */
+    void read(@Nullable Query<?> query, TracedService.Answer answer) {
+        Object state = states.get(answer.history());
+        if (state != null && query != null) {
+            EntityReads.requireAnswer(run.service().machine(), query, state, answer.reply());
+        } else if (state instanceof EntityState<?> && !state.equals(answer.reply())) {
+            throw Invariant.TRUE_READ.violatedBy(
+                    "A read saw " + answer.reply() + " after " + answer.history() + " instead of " + state + ".");
+        }
+    }
+
     boolean wasEverApplied(long id) {
         return everApplied.contains(id);
     }
@@ -218,9 +232,19 @@ final class ServiceChecker implements SimObserver {
         }
         List<Object> contents = new ArrayList<>();
         shards.forEach(shard -> contents.add(shard.content()));
-        contents.forEach(state -> encodes(state, codec -> codec.encodeState(state, Integer.MAX_VALUE)));
+        contents.forEach(this::requireSnapshot);
         if (inconsistent.isEmpty()) {
             run.atEnd().forEach(law -> require(law, List.copyOf(contents), "at the end"));
+        }
+    }
+
+    private void requireSnapshot(Object state) {
+        encodes(state, codec -> codec.encodeState(EntityState.withoutTable(state), Integer.MAX_VALUE));
+        if (state instanceof EntityState<?> entities) {
+            entities.table().scan("", (key, entity, bytes) -> {
+                encodes(entity.get(), codec -> codec.encodeEntity(entity.get()));
+                return true;
+            });
         }
     }
 

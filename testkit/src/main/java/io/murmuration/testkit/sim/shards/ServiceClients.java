@@ -188,6 +188,9 @@ final class ServiceClients {
             // A retry gets the answer of the first call.
             History floor = request.key == null ? request.floor : History.EMPTY;
             simulation.checker().answered(request.shard, floor, answer.history(), request.toString());
+            if (request.asked == null) {
+                simulation.checker().read(request.query, answer);
+            }
             Object reply = answer.reply();
             if (reply != null && (request.asked != null || request.query != null)) {
                 simulation.checker().encodes(reply, codec -> codec.encode(reply));

@@ -12,6 +12,7 @@ import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.SimTableDisk;
 import io.murmuration.testkit.sim.shards.TracedService.Parcel;
 import io.murmuration.testkit.sim.shards.TracedService.Traced;
 import java.time.Duration;
@@ -82,6 +83,14 @@ final class ServiceRecovery {
         simulation.checker().requireConsistent(states);
         simulation.clients().requireHonest(states);
         await(Invariant.PLACEMENT_SETTLES, settling(), this::whyNotAtRest);
+        groups().boxed().flatMap(shard -> operator.replicas(shard).stream()).forEach(this::requireNoLeak);
+    }
+
+    private void requireNoLeak(SimNode node) {
+        await(Invariant.TABLE_BOUNDED, SimTableDisk.RELEASE_TIMEOUTS * timeout, () -> {
+            String leak = node.disk().tables().leak(node.groupId() != null);
+            return leak == null ? null : node.label() + " keeps " + leak;
+        });
     }
 
     private long settling() {
@@ -374,6 +383,6 @@ final class ServiceRecovery {
     }
 
     static Traced stateOf(SimNode node) {
-        return (Traced) ((ShardState<?>) Objects.requireNonNull(node.machine()).state()).content();
+        return (Traced) ((ShardState<?>) node.state()).content();
     }
 }

@@ -10,6 +10,7 @@ import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.Relayed;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.node.ShardingSettings;
 import io.murmuration.sharding.placement.PlacementMachine;
@@ -31,6 +32,7 @@ import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.StalledActors;
+import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.node.Trace;
 import io.murmuration.testkit.sim.random.DiskLatency;
 import io.murmuration.testkit.sim.random.SimNetwork;
@@ -71,6 +73,7 @@ public final class ServiceSimulation implements Environment {
     private final ServiceClients clients;
     private final ServiceFaults faults;
     private final ServiceWaiters waiters;
+    private final TableProfile tables;
 
     /** The last one is the second process under a used name. */
     private final List<SimProcess> processes = new ArrayList<>();
@@ -119,6 +122,8 @@ public final class ServiceSimulation implements Environment {
                 profile, new StalledActors(names.size() * groups, 1), names.size(), root.split(), root.split());
         this.localAt = new long[names.size() * groups * ActorKind.COUNT * ActorKind.COUNT];
         this.checker = new ServiceChecker(this, run);
+        this.tables =
+                new TableProfile(Objects.requireNonNull(run.service().machine().initial()), run.seed());
         addProcesses(List.copyOf(names), initial, root.split());
         this.clients = new ServiceClients(this, run, root.split());
         this.faults = new ServiceFaults(this, allowed, root.split());
@@ -159,6 +164,7 @@ public final class ServiceSimulation implements Environment {
         trace("faults end");
         calm = true;
         network.calm();
+        tables.calm();
         faults.calm();
         new ServiceRecovery(this, faults.operator()).demand();
         if (run.waiters() > 0) {
@@ -425,6 +431,20 @@ public final class ServiceSimulation implements Environment {
                 node.group().codec(),
                 RESULT_BYTES_MAX,
                 job -> later(node, ActorKind.MACHINE, random.around(50 * FaultProfile.MICRO), "", job));
+    }
+
+    @Override
+    public TableProfile tables() {
+        return tables;
+    }
+
+    @Override
+    public Object unwrapped(Command<?> command) {
+        Object sent = command instanceof Relayed<?> envelope ? Objects.requireNonNull(envelope.command()) : command;
+        if (sent instanceof TracedService.Parcel parcel) {
+            return parcel.command();
+        }
+        return sent instanceof TracedService.Asked asked ? asked.command() : sent;
     }
 
     @Override

@@ -9,6 +9,8 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.spi.StateWrapper;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.util.ArrayList;
@@ -24,7 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class TracedService {
     /** A shard's state. */
-    record Traced(Object content, History history) {}
+    record Traced(Object content, History history) implements StateWrapper<Object> {
+        @Override
+        public Traced withContent(Object next) {
+            return new Traced(next, history);
+        }
+    }
 
     /** A caller's command. A retry under an idempotency key has the id of the first call. */
     record Asked(long id, int shard, Command<?> command) implements Command<Answer> {}
@@ -104,7 +111,10 @@ final class TracedService {
     }
 
     private String keyOf(Object command) {
-        return keys[command instanceof Asked asked ? asked.shard() : ((Parcel) command).shard()];
+        if (command instanceof Asked asked) {
+            return keys[asked.shard()];
+        }
+        return keys[command instanceof Parcel parcel ? parcel.shard() : application.shardOf((Command<?>) command)];
     }
 
     private List<Class<?>> ownEffects() {
@@ -122,7 +132,9 @@ final class TracedService {
         inner.commands().forEach(type -> builder.on((Class) type, (Fold) local));
         builder.on(Asked.class, this::asked).on(Parcel.class, this::received);
         BiFunction<Traced, Look, Answer> look = (state, asked) -> new Answer(
-                asked.query() == null ? state.content() : inner.answer(state.content(), asked.query()),
+                asked.query() == null
+                        ? EntityState.detached(state.content())
+                        : inner.answer(state.content(), asked.query()),
                 null,
                 null,
                 state.history());

@@ -1,0 +1,89 @@
+package io.murmuration.testkit.sim.node;
+
+import io.murmuration.core.apply.entities.Backing;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.spi.EntityTable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the folds of one run of a replica with plain states, which stay readable when its table moves on. It also
+ * checks what only a machine of entities can get wrong. Not thread-safe.
+ */
+final class EntityFolds implements StateMachine.Observer {
+    /** A fold or two may pass before a snapshot is running that the next ones wait for. */
+    private static final int FOLDS_OVER_BUDGET_MAX = 3;
+
+    private final SimNode node;
+    private final Map<String, String> timerOwners = new HashMap<>();
+
+    /** The state after the last fold, as the replica has it and as the checkers have it. */
+    private @Nullable Object live;
+
+    private @Nullable Object plain;
+    private int foldsOverBudget;
+
+    EntityFolds(SimNode node) {
+        this.node = node;
+    }
+
+    private static EntityState<?> entities(@Nullable Object state) {
+        return Objects.requireNonNull(EntityState.in(state));
+    }
+
+    /** Reads the whole table only after a snapshot or a restart. Otherwise a fold may have changed only its entity. */
+    @Override
+    @SuppressWarnings("ReferenceEquality") // comparing contents would read the table
+    public void folded(Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
+        Object plainBefore = before == live && plain != null ? plain : node.detached(before);
+        EntityState<?> after = entities(result.state());
+        EntityTable table = entities(plainBefore).table();
+        Object own = node.environment().unwrapped(command);
+        String key = after.schema().commands().isInstance(own) ? after.schema().keyOf(own) : null;
+        if (key != null) {
+            Object entity = node.disk().tables().inspect(() -> after.find(key)).orElse(null);
+            table = table.slot(key).with(entity, 1);
+            requireOwnTimers(key, result.actions());
+        }
+        if (table.size() != after.size()) {
+            throw Invariant.SAME_STATE.violatedBy(node.name() + " counts " + after.size() + " entities at index "
+                    + meta.index() + ", but has " + table.size() + ".");
+        }
+        requireBounded(Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
+        live = result.state();
+        plain = EntityState.rewrapped(result.state(), after.with(table));
+        Applied<?, ?> detached =
+                new Applied<>(plain, result.reply(), result.reason(), result.rejection(), result.actions());
+        node.environment().observer().folded(node, command, meta, plainBefore, detached);
+    }
+
+    private void requireOwnTimers(String key, List<Action> actions) {
+        for (Action action : actions) {
+            String owner = action instanceof Action.Emit ? null : timerOwners.putIfAbsent(action.key(), key);
+            if (owner != null && !owner.equals(key)) {
+                throw Invariant.TIMER_ONCE.violatedBy(
+                        "The entities " + owner + " and " + key + " share the timer " + action.key() + ".");
+            }
+        }
+    }
+
+    private void requireBounded(RowTable before, RowTable after) {
+        Backing disk = after.backing();
+        long bytesMax = disk == null ? Long.MAX_VALUE : 2 * disk.changesBytesMax();
+        if (before.trimmed().changesBytes() < bytesMax) {
+            foldsOverBudget = 0;
+        } else if (after.changesBytes() > before.changesBytes() && ++foldsOverBudget > FOLDS_OVER_BUDGET_MAX) {
+            throw Invariant.TABLE_BOUNDED.violatedBy(node.name() + " keeps folding with " + after.changesBytes()
+                    + " bytes of unwritten changes, although its share of the heap is " + bytesMax + ".");
+        }
+    }
+}

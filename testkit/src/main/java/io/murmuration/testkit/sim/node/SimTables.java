@@ -1,0 +1,123 @@
+package io.murmuration.testkit.sim.node;
+
+import io.murmuration.actor.table.ChangesBudget;
+import io.murmuration.actor.table.TableSnapshots;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.snapshot.SnapshotSettings;
+import io.murmuration.testkit.Reordered;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the production {@link TableSnapshots} to a simulated disk, as SnapshotCoder does. Not thread-safe. */
+final class SimTables implements TableSnapshots.Heads {
+    static final long SNAPSHOT_BYTES_MAX = 1 << 30;
+
+    final SimTableFiles files;
+    final TableSnapshots snapshots;
+
+    private final SimSnapshotReader reader;
+    private final SimNode node;
+
+    private SimTables(SimSnapshotReader reader, SimTableFiles files, @Nullable ChangesBudget budget) {
+        this.reader = reader;
+        this.node = reader.node();
+        this.files = files;
+        Object initial = Objects.requireNonNull(node.environment().machine(node).initial());
+        this.snapshots = new TableSnapshots(
+                new TableSnapshots.Settings(initial, new EntityCodec(node), budget, SNAPSHOT_BYTES_MAX, rows -> {}),
+                this,
+                files);
+    }
+
+    /** Begins a run of a replica. */
+    static SimTables open(SimSnapshotReader reader) {
+        SimNode node = reader.node();
+        return new SimTables(
+                reader, node.disk().tables().open(), node.environment().tables().budget(node));
+    }
+
+    /** Reads the disk as an offline tool does, without affecting a replica that runs on it. */
+    static <T> T offline(SimSnapshotReader reader, Function<TableSnapshots, T> reads) {
+        SimTableDisk disk = reader.node().disk().tables();
+        try (TableSnapshots snapshots = new SimTables(reader, new SimTableFiles(disk), null).snapshots) {
+            return disk.inspect(() -> reads.apply(snapshots));
+        }
+    }
+
+    /** Stands for another group's replica, which only takes its share of the budget until it is closed. */
+    static TableSnapshots idle(SimNode node, ChangesBudget budget) {
+        SimSnapshotReader reader = new SimSnapshotReader(node, new UUID(0, 0), Members.NONE);
+        return new SimTables(reader, new SimTableFiles(node.disk().tables()), budget).snapshots;
+    }
+
+    /** Returns the newest snapshot that can be used, as SnapshotFinder does, or null. */
+    @Nullable
+    Image<?> loadNewest() {
+        for (Blocks stored : node.disk().snapshots().descendingMap().values()) {
+            try {
+                return snapshots.decode(stored);
+            } catch (TableFailed failure) {
+                if (failure.kind() != TableFailed.Kind.CORRUPT) {
+                    throw failure;
+                }
+                if (node.disk().tables().isIntact(stored)) {
+                    throw Invariant.TABLE_INTACT.violatedBy(
+                            node.name() + " cannot load a snapshot that no fault has hit: " + failure.getMessage());
+                }
+            }
+        }
+        return null;
+    }
+
+    SnapshotSettings settings() {
+        Environment environment = node.environment();
+        return new SnapshotSettings(
+                environment.tables().chunkBytes(environment.limits().chunkBytes()),
+                node.group().electionTimeout(),
+                SNAPSHOT_BYTES_MAX,
+                snapshots.isOnDisk() ? SnapshotSettings.Table.DISK : SnapshotSettings.Table.HEAP);
+    }
+
+    @Override
+    public Blocks encode(Image<?> withoutTable) {
+        SimCodec codec = node.group().codec();
+        return codec.encodeSnapshot(
+                withoutTable.verified(reader.group(), codec, SNAPSHOT_BYTES_MAX).encoded());
+    }
+
+    @Override
+    public Image<?> decode(Blocks head, UnaryOperator<Image<?>> complete) {
+        return reader.image(head, complete);
+    }
+
+    /** Every other node gets its entities with another iteration order, as another JVM would. */
+    private record EntityCodec(SimNode node) implements Codec {
+        @Override
+        public Encoded encode(Object entity) {
+            return node.group().codec().encodeEntity(entity);
+        }
+
+        @Override
+        public Object decode(Encoded encoded) {
+            Object entity = node.group().codec().decode(encoded);
+            boolean reorders = node.number() % 2 == 1
+                    && !(entity instanceof TableProfile.FewEntities)
+                    && !node.disk().tables().isInspected();
+            return reorders ? Reordered.of(entity) : entity;
+        }
+
+        @Override
+        public byte[] hashState(Object entity, BooleanSupplier cancelled) {
+            return node.group().codec().hashState(entity, cancelled);
+        }
+    }
+}

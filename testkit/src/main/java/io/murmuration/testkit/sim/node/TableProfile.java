@@ -1,0 +1,83 @@
+package io.murmuration.testkit.sim.node;
+
+import io.murmuration.actor.table.ChangesBudget;
+import io.murmuration.actor.table.TableSnapshots;
+import io.murmuration.machine.spi.EntityState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses where the processes of a run keep their entities, and how little memory they have for changes. It uses its
+ * own random stream. Not thread-safe.
+ */
+public final class TableProfile {
+    /** While the faults last, this many other replicas share the heap for changes, so that folding often pauses. */
+    private static final int NEIGHBOURS = 31;
+
+    private static final List<Double> DISK_SHARES = List.of(1.0, 1.0, 0.7, 0.7, 0.3);
+    private static final int CHUNK_BYTES_MIN = 100;
+
+    private final Object initial;
+    private final SimRandom random;
+    private final double diskShare;
+    private final long changesBytes;
+    private final Map<SimHost, Pick> picks = new HashMap<>();
+    private final List<TableSnapshots> neighbours = new ArrayList<>();
+    private boolean calm;
+
+    /** The entity of a workload with so few keys that its table can be sent in tiny chunks. */
+    public interface FewEntities {}
+
+    private record Pick(long process, @Nullable ChangesBudget budget) {}
+
+    /** {@code initial} is the initial state of the application's machine. */
+    public TableProfile(Object initial, long seed) {
+        this.initial = initial;
+        this.random = new SimRandom(~seed + 30);
+        this.diskShare = random.pick(DISK_SHARES);
+        this.changesBytes = (long) ((hasFewEntities() ? 300 : 1_200) * StrictMath.pow(30, random.nextDouble()));
+    }
+
+    /** Limits the multiplier of the callers if each command may create an entity, because snapshots check them all. */
+    public int crowd(int drawn) {
+        return EntityState.in(initial) == null || hasFewEntities() ? drawn : Math.min(drawn, 2);
+    }
+
+    private boolean hasFewEntities() {
+        return EntityState.withoutTable(initial) instanceof FewEntities;
+    }
+
+    /** The heap for changes in the node's current process, or null if that keeps its tables in the heap. */
+    @Nullable
+    ChangesBudget budget(SimNode node) {
+        SimHost host = node.host();
+        Pick pick = picks.get(host);
+        if (pick == null || pick.process() != host.process()) {
+            pick = new Pick(host.process(), random.chance(diskShare) ? newBudget(node) : null);
+            picks.put(host, pick);
+        }
+        return pick.budget();
+    }
+
+    private ChangesBudget newBudget(SimNode node) {
+        ChangesBudget budget = new ChangesBudget(changesBytes * (NEIGHBOURS + 1));
+        for (int count = 0; count < NEIGHBOURS && !calm; count++) {
+            neighbours.add(SimTables.idle(node, budget));
+        }
+        return budget;
+    }
+
+    int chunkBytes(int usual) {
+        return hasFewEntities() ? Math.max(CHUNK_BYTES_MIN, usual / 4) : 16 * usual;
+    }
+
+    /** Gives the replicas enough heap to catch up in time. */
+    public void calm() {
+        calm = true;
+        neighbours.forEach(TableSnapshots::close);
+        neighbours.clear();
+    }
+}

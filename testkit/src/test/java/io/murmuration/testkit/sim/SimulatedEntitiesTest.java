@@ -1,0 +1,128 @@
+package io.murmuration.testkit.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.testkit.FaultyEntities;
+import io.murmuration.testkit.FaultyEntities.Put;
+import io.murmuration.testkit.Stock;
+import io.murmuration.testkit.Stock.Count;
+import io.murmuration.testkit.Stock.Move;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The simulator runs an application's own machine of entities. */
+final class SimulatedEntitiesTest {
+    private static final SimulatedCluster<Entities<Stock>> CLUSTER =
+            SimulatedCluster.of(Stock.machine()).nodes(3).groups(1).lasting(Duration.ofSeconds(4));
+
+    /** Moves stock between as many items as a run has commands, so the counts add up to zero. */
+    private static final Workload MOVES = new Workload() {
+        @Override
+        public Command<?> next(RandomGenerator random, int caller) {
+            return new Move(item(random), item(random), random.nextInt(1, 10));
+        }
+
+        @Override
+        public Query<?> query(RandomGenerator random, int caller) {
+            return new Count(item(random));
+        }
+    };
+
+    private static String item(RandomGenerator random) {
+        return "item" + random.nextInt(200);
+    }
+
+    private static int sum(Entities<Stock> items) {
+        return items.page(KeyRange.all().limitedTo(KeyRange.LIMIT_MAX)).entries().stream()
+                .mapToInt(entry -> entry.entity().count())
+                .sum();
+    }
+
+    @Test
+    void anInvariantReadsAllEntitiesAndEmittedCommandsNeedNoHandler() {
+        var cluster = CLUSTER.faults(Fault.CRASH, Fault.DAMAGED_TABLE)
+                .always("no stock is created", items -> sum(items) <= 0);
+
+        Report report = cluster.run(MOVES);
+
+        assertThat(report.coverage().effectsCompleted()).isGreaterThan(10);
+        assertThat(cluster.run(MOVES).digest()).isEqualTo(report.digest());
+    }
+
+    @Test
+    void aViolatedInvariantShowsTheEntities() {
+        assertThatThrownBy(() -> CLUSTER.always("no item is short", items -> sum(items) >= 0)
+                        .run((random, caller) -> new Move("a", "b", 2)))
+                .isInstanceOfSatisfying(
+                        Violation.class, found -> assertThat(found.invariant()).isEqualTo("LAW"))
+                .hasMessageContaining("Entities{a=Stock[count=-2]}");
+    }
+
+    @Test
+    void findsEntitiesThatWouldMakeReplicasDifferOrRejectCommands() {
+        assertViolates(FaultyEntities.changedByEncoding(), "ENCODING");
+        assertViolates(FaultyEntities.dependingOnHashOrder(), "SAME_STATE");
+        assertViolates(FaultyEntities.modifyingInPlace(), "STATE_IS_A_VALUE");
+    }
+
+    private static void assertViolates(StateMachine<?> machine, String invariant) {
+        assertThatThrownBy(() -> SimulatedCluster.of(machine)
+                        .nodes(3)
+                        .faults()
+                        .run((random, caller) -> new Put("a", "text" + random.nextInt(10))))
+                .isInstanceOfSatisfying(
+                        Violation.class,
+                        found -> assertThat(found.invariant()).as("%s", found).isEqualTo(invariant));
+    }
+
+    @Test
+    void aShardedServiceShowsItsInvariantsTheEntitiesOfEveryShard() {
+        List<Long> sizes = new ArrayList<>();
+
+        SimulatedCluster.of(ShardedGroup.of("stock", Stock.machine(), ShardSettings.ofShards(2)))
+                .nodes(3)
+                .faults(Fault.CRASH)
+                .lasting(Duration.ofSeconds(8))
+                .atEnd("stock is conserved", shards -> {
+                    shards.forEach(items -> sizes.add(items.size()));
+                    return shards.stream().mapToInt(SimulatedEntitiesTest::sum).sum() == 0;
+                })
+                .run(MOVES);
+
+        assertThat(sizes).hasSize(2).allMatch(size -> size > 0);
+    }
+
+    @Test
+    @Tag("extended")
+    void tablesAreTransferredAndFailOnFullAndCorruptDisks() {
+        List<String> unseen = new ArrayList<>(List.of(
+                "Continued[has transferred or deleted rows]",
+                "Install[",
+                "stops its replica: The table of entities is corrupt",
+                "stops its replica: The table of entities cannot use the disk",
+                "Replaced["));
+
+        for (long seed = 1; seed <= 30 && !unseen.isEmpty(); seed++) {
+            BuiltInMachine.ENTITIES.run(
+                    seed,
+                    cluster -> cluster.groups(1)
+                            .faults(Fault.DAMAGED_TABLE, Fault.FULL_DISK)
+                            .lasting(Duration.ofSeconds(5))
+                            .trace(line -> unseen.removeIf(line::contains)));
+        }
+
+        assertThat(unseen).isEmpty();
+    }
+}
