@@ -75,6 +75,16 @@ record Mutant(
         return withFaults(SimulatorTrial.WAITERS + String.join(",", names));
     }
 
+    /** Runs the built-in machine of entities with only these faults. */
+    Mutant withEntities(String... names) {
+        return withFaults(SimulatorTrial.ENTITIES + String.join(",", names));
+    }
+
+    /** The same, as a sharded service. */
+    Mutant withShardedEntities(String... names) {
+        return withFaults(SimulatorTrial.SHARDED_ENTITIES + String.join(",", names));
+    }
+
     /** Starts the search at this seed, for a bug that few runs expose. */
     Mutant from(long seed) {
         return new Mutant(name, source, breaks, bug, expected, unitTest, faults, seed, groups);

@@ -64,6 +64,11 @@ final class Mutants {
         all.addAll(ShardMutants.sentCommands());
         all.addAll(WaitMutants.safety());
         all.addAll(WaitMutants.liveness());
+        all.addAll(EntityMutants.writing());
+        all.addAll(EntityMutants.recovery());
+        all.addAll(EntityMutants.transfers());
+        all.addAll(EntityMutants.resources());
+        all.addAll(EntityMutants.folds());
         return all;
     }
 }

@@ -4,7 +4,9 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.SimulatedCluster;
 import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.Workload;
 import io.murmuration.testkit.sim.scenario.Jobs;
+import io.murmuration.testkit.sim.scenario.Wallets;
 import io.murmuration.testkit.sim.shards.Accounts;
 import java.time.Duration;
 import java.util.Arrays;
@@ -23,6 +25,12 @@ public final class SimulatorTrial implements Trial {
     /** The same for that service with waiters. */
     static final String WAITERS = SHARDS + "waiters:";
 
+    /** The same for the machine of entities {@link Wallets}. */
+    static final String ENTITIES = "entities:";
+
+    /** The same for those entities as a sharded service. */
+    static final String SHARDED_ENTITIES = SHARDS + ENTITIES;
+
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final Duration LASTING = Duration.ofSeconds(4);
 
@@ -30,6 +38,7 @@ public final class SimulatorTrial implements Trial {
     private final int groups;
     private final boolean jobs;
     private final boolean shards;
+    private final boolean entities;
     private final int waiters;
 
     /**
@@ -41,41 +50,63 @@ public final class SimulatorTrial implements Trial {
     public SimulatorTrial(String faults, int groups) {
         this.faults = faults.isEmpty()
                 ? EnumSet.range(Fault.LOSS, Fault.HAND_OVER).toArray(Fault[]::new)
-                : Arrays.stream(faults.replace(JOBS, "")
-                                .replace(WAITERS, "")
-                                .replace(SHARDS, "")
-                                .split(",", -1))
+                : Arrays.stream(faults.substring(faults.lastIndexOf(':') + 1).split(",", -1))
                         .map(Fault::valueOf)
                         .toArray(Fault[]::new);
         this.groups = groups;
         this.jobs = faults.startsWith(JOBS);
         this.shards = faults.startsWith(SHARDS);
+        this.entities = faults.contains(ENTITIES);
         this.waiters = faults.startsWith(WAITERS) ? 8 : 0;
     }
 
     @Override
     public @Nullable Finding run(long seed) {
         try {
-            if (shards) {
+            if (entities) {
+                runEntities(seed);
+            } else if (shards) {
                 runShards(seed);
-                return null;
+            } else if (jobs) {
+                Jobs machine = new Jobs(seed);
+                runGroup(jobs(machine), seed, machine::nextOfSeed);
+            } else {
+                runGroup(SimulatedCluster.of(Chain.machine()), seed, Chain::next);
             }
-            Jobs machine = new Jobs(seed);
-            (jobs ? jobs(machine) : SimulatedCluster.of(Chain.machine()))
-                    .withoutEncoding()
-                    .seed(seed)
-                    .faults(faults)
-                    .callers(6)
-                    .groups(groups)
-                    .nodes(seed % 2 == 0 ? 3 : 5)
-                    .lasting(LASTING)
-                    .electionTimeout(TIMEOUT)
-                    .run(jobs ? machine::nextOfSeed : Chain::next);
             return null;
         } catch (Violation violation) {
             return new Finding(violation.invariant(), String.valueOf(violation.getMessage()));
         } catch (RuntimeException | AssertionError thrown) {
             return new Finding("THROWN", thrown.toString());
+        }
+    }
+
+    private void runGroup(SimulatedCluster<?> cluster, long seed, Workload workload) {
+        cluster.withoutEncoding()
+                .seed(seed)
+                .faults(faults)
+                .callers(6)
+                .groups(groups)
+                .nodes(seed % 2 == 0 ? 3 : 5)
+                .lasting(LASTING)
+                .electionTimeout(TIMEOUT)
+                .run(workload);
+    }
+
+    private void runEntities(long seed) {
+        Wallets wallets = new Wallets(seed, shards);
+        if (shards) {
+            SimulatedCluster.of(wallets.service())
+                    .atEnd("each wallet is in its shard", wallets::areInTheirShards)
+                    .withoutEncoding()
+                    .seed(seed)
+                    .faults(faults)
+                    .run(wallets);
+        } else {
+            runGroup(
+                    SimulatedCluster.of(wallets.machine()).handling(Wallets.Notice.class, Wallets::handle),
+                    seed,
+                    wallets);
         }
     }
 

@@ -1,0 +1,163 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in tables of entities. */
+final class EntityMutants {
+    private static final String SOURCE = "entities";
+    private static final String SNAPSHOTS = "actor/table/TableSnapshots.java";
+    private static final String WORKING = "actor/table/WorkingTable.java";
+    private static final String SOURCES = "actor/table/Sources.java";
+    private static final String ROWS = "core/apply/entities/RowTable.java";
+    private static final String MACHINE = "core/apply/Machine.java";
+    private static final String FOLD = "machine/EntityFold.java";
+    private static final String TEST = "io.murmuration.testkit.sim.node.TableOnDiskTest#";
+
+    private EntityMutants() {}
+
+    static List<Mutant> writing() {
+        return List.of(
+                Mutant.of("checkpoint before the changes", SOURCE, "a restart loses the latest changes")
+                        .patch(SNAPSHOTS, "disk.write(table);", "")
+                        .patch(
+                                SNAPSHOTS,
+                                "() -> disk.checkpoint(index)",
+                                "() -> { String name = disk.checkpoint(index); disk.write(table); return name; }")
+                        .withEntities("CRASH")
+                        .caughtBy("TABLE_INTACT", "SAME_STATE", "TRUE_READ"),
+                Mutant.of("checkpoint without its last batch", SOURCE, "no snapshot can be loaded")
+                        .patch(
+                                WORKING,
+                                "TableFiles.Table written = writeBatch();",
+                                "batch.clear(); TableFiles.Table written = writeBatch();")
+                        .withEntities("CRASH")
+                        .caughtBy("TABLE_INTACT"),
+                Mutant.of("changes trimmed while being written", SOURCE, "a fold reads an outdated entity")
+                        .patch(ROWS, "0 : backing.writtenIndex();", "0 : backing.writingIndex();")
+                        .withEntities("LOSS")
+                        .caughtBy("SAME_STATE"),
+                Mutant.of("one change too many trimmed", SOURCE, "an entity loses a command")
+                        .patch(ROWS, "if (node.index() > written) { kept", "if (node.index() > written + 1) { kept")
+                        .withEntities("SLOW_DISK")
+                        .caughtBy("SAME_STATE", "TRUE_READ"),
+                Mutant.of("deletions not written", SOURCE, "a deleted entity returns")
+                        .patch(
+                                ROWS,
+                                "if (node.index() > written) { each",
+                                "if (node.index() > written && node.value().length > 0) { each")
+                        .withEntities("LOSS")
+                        .caughtBy("SAME_STATE", "TRUE_READ"),
+                Mutant.of("stored row hides its change", SOURCE, "a page shows an outdated entity")
+                        .patch(
+                                "core/apply/entities/MergedCursor.java",
+                                "Row next = order <= 0 ? change : row;",
+                                "Row next = order < 0 ? change : row;")
+                        .withEntities("LOSS")
+                        .caughtBy("SAME_STATE", "TRUE_READ"));
+    }
+
+    static List<Mutant> recovery() {
+        return List.of(
+                Mutant.of("source deleted too early", SOURCE, "the newest snapshot loses its rows")
+                        .patch(SOURCES, "snapshotIndex < index", "snapshotIndex <= index")
+                        .withEntities("CRASH")
+                        .caughtBy("SNAPSHOT_FIRST"),
+                Mutant.of("index of a checkpoint unchecked", SOURCE, "older rows are combined with newer sessions")
+                        .patch(WORKING, "AppliedIndex.require(copy, checkpoint, index);", "")
+                        .withEntities("DAMAGED_TABLE")
+                        .caughtBy("SAME_STATE", "TRUE_READ"),
+                Mutant.of("corrupt table not refilled", SOURCE, "the replica fails again and again")
+                        .patch(
+                                "actor/driver/ReplicaLifecycle.java",
+                                "reseeds = true; return \" This replica discards",
+                                "return \" This replica discards")
+                        .withEntities("DAMAGED_TABLE")
+                        .caughtBy("TABLE_REFILLS"),
+                Mutant.of("table failure blamed on the fold", SOURCE, "a disk error rejects a command")
+                        .patch(
+                                "core/apply/AppliedState.java",
+                                "throw disk; // says nothing",
+                                "throw FoldFailed.threw(group, meta.index(), \"\", disk); // says nothing")
+                        .withEntities("DAMAGED_TABLE")
+                        .caughtBy("REJECTION_STANDS", "CORE"),
+                Mutant.of("last rows of a snapshot not imported", SOURCE, "a table that moves to disk loses entities")
+                        .patch(
+                                WORKING,
+                                "diskBytes = writeBatch().diskBytes();",
+                                "batch.clear(); diskBytes = writeBatch().diskBytes();")
+                        .withEntities("CRASH")
+                        .caughtBy("SAME_STATE", "TRUE_READ"));
+    }
+
+    static List<Mutant> transfers() {
+        return List.of(
+                Mutant.of("download drops its last batch", SOURCE, "a follower lacks entities")
+                        .patch(WORKING, "void endImport() {", "void dropBatch() { batch.clear(); } void endImport() {")
+                        .patch(
+                                "actor/table/TableImport.java",
+                                "return snapshots.finishImport(envelope, table);",
+                                "table.dropBatch(); return snapshots.finishImport(envelope, table);")
+                        .withEntities("CUT")
+                        .caughtBy("SAME_STATE", "TRUE_READ"),
+                Mutant.of("earlier chunk served again", SOURCE, "no download completes")
+                        .patch(
+                                "actor/table/ChunkReader.java",
+                                "position.kept().get(offset);",
+                                "position.kept().firstEntry().getValue();")
+                        .withEntities("CUT")
+                        .caughtBy("LIVENESS"),
+                Mutant.of("successor folded before its last rows", SOURCE, "a member of a recovered group diverges")
+                        .patch(SNAPSHOTS, "must find every row. disk.endImport();", "must find every row.")
+                        .withEntities("LOST_MAJORITY")
+                        .caughtBy("SAME_STATE", "SUCCESSION"),
+                Mutant.of("successor's index in its checkpoint", SOURCE, "a member of a recovered group cannot restart")
+                        .patch(SNAPSHOTS, "disk.checkpoint(rowsIndex[0])", "disk.checkpoint(image.last().index())")
+                        .withEntities("LOST_MAJORITY", "RESTORE_BACKUP")
+                        .caughtBy("TABLE_INTACT"));
+    }
+
+    static List<Mutant> resources() {
+        return List.of(
+                Mutant.of("folding ignores a full table", SOURCE, "the unwritten changes exhaust the heap")
+                        .patch(MACHINE, "waitsForCopy() || waitsForTable();", "waitsForCopy();")
+                        .withEntities("SLOW_DISK")
+                        .caughtBy("TABLE_BOUNDED"),
+                Mutant.of("no resumption after a snapshot", SOURCE, "committed entries wait for the next one")
+                        .patch(
+                                MACHINE,
+                                "takeIfDue(resume(new ArrayList<>(snapshotEncoded(index))));",
+                                "takeIfDue(new ArrayList<>(snapshotEncoded(index)));")
+                        .caughtByUnitTest(TEST + "foldingResumesByItselfWhenASnapshotHasWrittenTheChanges"),
+                Mutant.of("old checkpoints kept", SOURCE, "the disk fills up")
+                        .patch(SOURCES, "files.retain(Set.copyOf(needed.keySet()));", "")
+                        .withEntities("LOSS")
+                        .caughtBy("TABLE_BOUNDED"),
+                Mutant.of("replaced table stays open", SOURCE, "each install leaks a table")
+                        .patch(SNAPSHOTS, "earlier.forEach(this::discard);", "")
+                        .withEntities("CUT")
+                        .caughtBy("TABLE_BOUNDED"),
+                Mutant.of("served snapshot stays open", SOURCE, "each transfer leaks a table and its cursors")
+                        .patch("actor/driver/TableTransfers.java", "reads.addAction(served.chunks()::close);", "")
+                        .withEntities("CUT")
+                        .caughtBy("TABLE_BOUNDED"));
+    }
+
+    static List<Mutant> folds() {
+        return List.of(
+                Mutant.of("timers not scoped", SOURCE, "an entity replaces another's timer")
+                        .patch(FOLD, "key.replace(\"%\", \"%25\").replace(\"/\", \"%2F\") + \"/\";", "\"\";")
+                        .withEntities("LOSS")
+                        .caughtBy("TIMER_ONCE"),
+                Mutant.of("slash in a key not escaped", SOURCE, "two entities can share a timer")
+                        .patch(FOLD, ".replace(\"/\", \"%2F\")", "")
+                        .withEntities("LOSS")
+                        .caughtBy("TIMER_ONCE"),
+                Mutant.of("rows not hashed", SOURCE, "verify misses a difference in an entity")
+                        .patch("core/apply/entities/EntityHash.java", "table.hash(row, digest);", "")
+                        .caughtByUnitTest(TEST + "theHashOfAStateCoversTheRowsOnDisk"),
+                Mutant.of("result applied in any shard", SOURCE, "an entity exists where no query finds it")
+                        .patch("sharding/shard/ShardMachine.java", "requireOwnEntity(command, state);", "")
+                        .withShardedEntities("LOSS")
+                        .caughtBy("LAW"));
+    }
+}
