@@ -4,6 +4,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -60,7 +61,11 @@ record Values(Codec codec) {
         return result.reason() != null ? REJECTED : digest(result.reply());
     }
 
+    /** A read can only count the entities of a table, so the replies to commands have to show the rest. */
     String digestOfState(Object state) {
+        if (state instanceof Entities<?> entities) {
+            return Long.toHexString(entities.size());
+        }
         return HexFormat.of().formatHex(codec.hashState(state, () -> false), 0, Long.BYTES);
     }
 

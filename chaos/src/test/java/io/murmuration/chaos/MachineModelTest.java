@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.ProductionCodec;
@@ -87,6 +88,31 @@ final class MachineModelTest {
             Verdict verdict = check();
             assertThat(verdict.kind()).as("seed %d: %s", seed, verdict).isEqualTo(Verdict.Kind.LINEARIZABLE);
         }
+    }
+
+    @Test
+    void checksTheRepliesAndTheNumberOfEntities() {
+        StateMachine<Entities<Long>> entities = Entities.startingFrom(0L, Add.class, add -> "k" + add.amount())
+                .on(Add.class, (value, add, meta) -> Applied.of(value + add.amount(), (value + add.amount()) % 2 == 0))
+                .build();
+        Entities<Long> one = entities.apply(
+                        entities.initial(), new Add(1), new Meta(1, 1, Instant.EPOCH, Duration.ZERO))
+                .state();
+        ask(1, 0, 1, apply(1));
+        call("", 2, 3, "ok 1 " + VALUES.digestOfState(one) + " one");
+        assertThat(new MachineModel<>(entities, VALUES)
+                        .check(calls, log)
+                        .verdict()
+                        .kind())
+                .isEqualTo(Verdict.Kind.LINEARIZABLE);
+
+        call("", 4, 5, "ok 1 " + VALUES.digestOfState(entities.initial()) + " none");
+
+        assertThat(new MachineModel<>(entities, VALUES)
+                        .check(calls, log)
+                        .verdict()
+                        .kind())
+                .isEqualTo(Verdict.Kind.VIOLATED);
     }
 
     @Test
