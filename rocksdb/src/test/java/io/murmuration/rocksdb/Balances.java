@@ -22,6 +22,8 @@ final class Balances {
 
     static final Duration LONG = Duration.ofMinutes(1);
 
+    private static final int BATCH = 500;
+
     private final Map<String, Long> expected = new TreeMap<>();
 
     void deposit(GroupClient client, int from, int until) {
@@ -30,7 +32,7 @@ final class Balances {
             String account = "account-" + number;
             expected.merge(account, number + 1L, Long::sum);
             pending.add(client.ask(new Deposit(account, number + 1L, ("note " + number).repeat(20)), LONG));
-            if (pending.size() == 500) {
+            if (pending.size() == BATCH) {
                 pending.forEach(Balances::join);
                 pending.clear();
             }
@@ -48,10 +50,15 @@ final class Balances {
 
     /** Reads each account by itself, as a sharded service has no order of keys. */
     void assertEachHeldBy(GroupClient client) {
-        Map<String, CompletionStage<Long>> asked = new TreeMap<>();
-        expected.keySet().forEach(account -> asked.put(account, client.query(new Balance(account), LONG)));
         Map<String, Long> found = new TreeMap<>();
-        asked.forEach((account, balance) -> found.put(account, join(balance)));
+        List<String> accounts = List.copyOf(expected.keySet());
+        for (int from = 0; from < accounts.size(); from += BATCH) {
+            Map<String, CompletionStage<Long>> asked = new TreeMap<>();
+            for (String account : accounts.subList(from, Math.min(from + BATCH, accounts.size()))) {
+                asked.put(account, client.query(new Balance(account), LONG));
+            }
+            asked.forEach((account, balance) -> found.put(account, join(balance)));
+        }
         assertEqualTo(found);
     }
 

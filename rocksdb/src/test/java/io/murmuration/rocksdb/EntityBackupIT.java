@@ -38,8 +38,6 @@ final class EntityBackupIT {
 
     private static final String GROUP = "accounts";
     private static final String TOKEN = "test-token";
-    private static final ShardedGroup<Entities<Account>> SERVICE =
-            ShardedGroup.of(GROUP, Account.machine(), ShardSettings.ofShards(2).withReplicationFactor(1));
 
     private final Balances balances = new Balances();
     private final List<Integer> managementPorts = FreePorts.take(3);
@@ -137,15 +135,15 @@ final class EntityBackupIT {
     @Test
     void aServiceIsRestoredAndAMoveFreesTheOldDirectory() throws IOException {
         newCluster("old", "n1");
-        balances.deposit(startService(1, "disk"), 0, 400);
+        balances.deposit(startService(1, "disk", 1), 0, 400);
         Path backup = backUp("--service", 1);
         Cli.exits(0, "check-backup", backup);
 
         newCluster("new", "n1,n2");
         restore(backup, 1);
         restore(backup, 2);
-        ShardedService service = startService(1, "disk");
-        startService(2, "disk");
+        ShardedService service = startService(1, "disk", 1);
+        startService(2, "disk", 1);
         balances.assertEachHeldBy(service);
         assertThat(tables(1)).hasSize(1);
         assertThat(tables(2)).hasSize(1);
@@ -156,6 +154,31 @@ final class EntityBackupIT {
         await().atMost(LONG).until(() -> tables(2).isEmpty() && tables(1).size() == 2);
         balances.deposit(service, 300, 500);
         balances.assertEachHeldBy(service);
+    }
+
+    @Test
+    void aServiceIsRecoveredFromOneSurvivor() throws IOException {
+        newCluster("old", "n1,n2");
+        ShardedService service = startService(1, "disk", 2);
+        startService(2, "heap", 2);
+        await().atMost(LONG)
+                .ignoreExceptions()
+                .until(() -> join(service.admin().placement(LONG)).balanced());
+        balances.deposit(service, 0, 2_000);
+        await().atMost(LONG)
+                .until(() -> Stream.of("-0-of-2", "-1-of-2")
+                        .noneMatch(shard -> cluster.tableEntries(1, GROUP + shard, ".checkpoint")
+                                .isEmpty()));
+        balances.deposit(service, 1_980, 2_020);
+        cluster.stop(2);
+        cluster.stop(1);
+
+        Path directory = cluster.dataDirectory(1);
+        assertThat(Cli.exits(
+                        0, "recover", "--data-dir", directory, "--service", GROUP, "--lost=n2", "--confirm", GROUP))
+                .contains("Recovered 3 of 3 groups");
+
+        balances.assertEachHeldBy(startService(1, "disk", 2));
     }
 
     private List<Path> tables(int n) {
@@ -209,7 +232,7 @@ final class EntityBackupIT {
         return replicas.get(n);
     }
 
-    private ShardedService startService(int n, String storage) {
+    private ShardedService startService(int n, String storage, int replicationFactor) {
         return startNode(
                         n,
                         storage,
@@ -217,7 +240,8 @@ final class EntityBackupIT {
                         "-Dpekko.cluster.seed-node-timeout=1s",
                         "-Dpekko.cluster.gossip-interval=200ms",
                         "-Dpekko.cluster.leader-actions-interval=200ms")
-                .start(SERVICE);
+                .start(ShardedGroup.of(
+                        GROUP, Account.machine(), ShardSettings.ofShards(2).withReplicationFactor(replicationFactor)));
     }
 
     private Path backUp(String kind, int n) {
