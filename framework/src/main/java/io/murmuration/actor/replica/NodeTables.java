@@ -110,9 +110,7 @@ public final class NodeTables implements Extension {
     }
 
     private TableDirectory next(String group) {
-        Path path = Path.of(config.getString("murmuration.data-dir"))
-                .resolve(TableFolder.NAME)
-                .resolve(group);
+        Path path = TableFolder.of(Path.of(config.getString("murmuration.data-dir")), group);
         synchronized (directories) {
             TableDirectory next = new TableDirectory(path, this::engine, directories.get(group));
             directories.put(group, next);

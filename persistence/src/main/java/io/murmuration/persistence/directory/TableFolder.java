@@ -24,23 +24,32 @@ public final class TableFolder {
     private static final String ROWS = ".rows";
     private static final String WORK = ".work";
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    private static final Pattern GROUP_FOLDER = Pattern.compile(GROUP.pattern() + "(\\.[0-9a-f]{1,16})?");
     private static final Pattern ENTRY = Pattern.compile("[0-9a-f-]{36}\\.(checkpoint|rows|work.*)");
 
     private TableFolder() {}
 
-    /** The directory of a group, which need not exist. The name may come from a file, so it is checked. */
+    /**
+     * The directory of a group, which need not exist. The name may come from a file, so it is checked. If it has
+     * capitals, a suffix gives their positions, because some file systems ignore case and two groups must never share a
+     * directory.
+     */
     public static Path of(Path dataFolder, String group) {
         if (!GROUP.matcher(group).matches()) {
             throw new StorageException("The group name \"" + group
                     + "\" is invalid; a name has 1 to 64 letters, digits, hyphens and underscores.");
         }
-        return dataFolder.resolve(NAME).resolve(group);
+        long capitals = 0;
+        for (int at = 0; at < group.length(); at++) {
+            capitals |= Character.isUpperCase(group.charAt(at)) ? 1L << at : 0;
+        }
+        return dataFolder.resolve(NAME).resolve(capitals == 0 ? group : group + "." + Long.toHexString(capitals));
     }
 
     /** Lists the directories that are named like a group. */
     public static List<Path> groups(Disk disk, Path dataFolder) throws IOException {
         List<Path> groups = new ArrayList<>();
-        for (Path path : matching(disk, dataFolder.resolve(NAME), GROUP)) {
+        for (Path path : matching(disk, dataFolder.resolve(NAME), GROUP_FOLDER)) {
             if (disk.isFolder(path)) {
                 groups.add(path);
             }

@@ -3,7 +3,6 @@ package io.murmuration.core.model.table;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
@@ -92,14 +91,7 @@ public record TableEnvelope(long rows, long rowBytes, String source, Blocks head
 
     /** The bytes before the head. */
     byte[] prefix() {
-        return ByteBuffer.allocate(PREFIX_BYTES + source.length())
-                .put((byte) VERSION)
-                .putLong(rows)
-                .putLong(rowBytes)
-                .putLong(head.size())
-                .put((byte) source.length())
-                .put(source.getBytes(StandardCharsets.US_ASCII))
-                .array();
+        return new TablePrefix(rows, rowBytes, head.size(), source).toBytes();
     }
 
     static Codec.CodecException malformed(String finding) {
