@@ -95,7 +95,8 @@ public final class Snapshots {
      * @param last the last entry that is included
      */
     public List<Effect> taken(Object image, EntryId last) {
-        if (holds(last.index())) {
+        // Only encoding writes the changes of a table on disk, so it is needed even behind a downloaded snapshot.
+        if (holds(last.index()) && settings.table() != SnapshotSettings.Table.DISK) {
             endTake(last.index());
         } else {
             taking = true;

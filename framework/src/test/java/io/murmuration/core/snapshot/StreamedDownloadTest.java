@@ -66,6 +66,23 @@ class StreamedDownloadTest {
     }
 
     @Test
+    void aMachineBehindAnUnneededDownloadStillWritesItsChangesButSavesNoSnapshot() {
+        perform(core.fetch(OFFER, now));
+        while (!unwritten.isEmpty()) {
+            Effect.Import next = unwritten.remove();
+            perform(core.imported(next.download(), next.end(), now));
+        }
+        Blocks stored = Blocks.of(new byte[] {1});
+        core.importEnded(OFFER.last(), Members.NONE, "image", stored, now);
+        core.saved(9);
+        core.unneeded(9);
+        EntryId behind = new EntryId(5, 1);
+
+        assertThat(core.taken("changes", behind)).containsExactly(new Effect.Encode("changes", behind));
+        assertThat(core.encoded(behind, stored, stored.checksum())).containsExactly(new Effect.TakeEnded(5, true));
+    }
+
+    @Test
     void aStalledDiskKeepsTheHolderServingWithoutTakingMoreMemory() {
         perform(core.fetch(OFFER, now));
         int before = pulls;

@@ -73,6 +73,17 @@ final class RegressionSeedsTest {
                 .isPositive();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1129, 1700})
+    void changesAreWrittenWhileAMachineIsBehindAnUnneededDownload(long seed) {
+        assertThat(BuiltInMachine.ENTITIES
+                        .run(
+                                seed,
+                                cluster -> cluster.nodes(3).groups(1).callers(3).lasting(Duration.ofSeconds(6)))
+                        .answered())
+                .isPositive();
+    }
+
     private static void recovers(SimulatedCluster<?> cluster) {
         assertThat(cluster.run(Registers::next).answered()).isPositive();
     }
