@@ -176,10 +176,16 @@ final class Leader {
         if (Intervention.of(command) != null) {
             return state.members().featureLevel() >= FeatureLevel.PENDING_WORK;
         }
-        int needed = KeyedCommand.isKeyed(command)
-                ? FeatureLevel.MANAGED_STATE
-                : state.settings().capabilities().levelOf().applyAsInt(command);
-        return needed <= state.members().featureLevel();
+        int active = state.members().featureLevel();
+        if (!KeyedCommand.isKeyed(command)) {
+            return levelOf(command) <= active;
+        }
+        return active >= FeatureLevel.LATEST
+                || (active >= FeatureLevel.MANAGED_STATE && levelOf(KeyedCommand.commandOf(command)) <= active);
+    }
+
+    private int levelOf(Encoded command) {
+        return state.settings().capabilities().levelOf().applyAsInt(command);
     }
 
     private boolean isDecodable(Encoded command, long now) {

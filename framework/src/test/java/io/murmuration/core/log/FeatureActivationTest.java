@@ -11,6 +11,8 @@ import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Refused;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.ConfirmLevel;
 import io.murmuration.core.model.LogRpc.LevelConfirmed;
@@ -245,6 +247,15 @@ class FeatureActivationTest {
         assertThat(refusals(log, TAGGED, 0)).containsExactly(Refusal.OVERLOADED);
         assertThat(refusals(log, TAGGED, FeatureActivation.ANNOUNCE_TIMEOUTS * T))
                 .containsExactly(Refusal.UNKNOWN_TYPE);
+    }
+
+    @Test
+    void anIdempotencyKeyDoesNotLowerTheLevelThatItsCommandNeeds() {
+        ReplicatedLog log = leader(THREE.withFeatureLevel(FeatureLevel.MANAGED_STATE), FeatureLevel.MANAGED_STATE);
+        Encoded later = new Encoded(FeatureLevel.PENDING_WORK, "Join", new byte[] {0});
+
+        assertThat(refusals(log, new KeyedCommand("a", 1, later).wrapped(), 0)).containsExactly(Refusal.UNKNOWN_TYPE);
+        assertThat(refusals(log, new KeyedCommand("b", 1, TAGGED).wrapped(), 0)).isEmpty();
     }
 
     @Test
