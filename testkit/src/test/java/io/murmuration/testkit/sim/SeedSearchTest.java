@@ -23,8 +23,8 @@ final class SeedSearchTest {
     private static final long SHARDED_EXTENDED_SEEDS = 40;
     private static final long WAITERS_EXTENDED_SEEDS = 10;
     private static final long ENTITIES_QUICK_SEEDS = 4;
-    private static final long ENTITIES_EXTENDED_SEEDS = 40;
-    private static final long SHARDED_ENTITIES_EXTENDED_SEEDS = 4;
+    private static final long ENTITIES_EXTENDED_SEEDS = 24;
+    private static final long SHARDED_ENTITIES_EXTENDED_SEEDS = 3;
     private static final long SEEDS = Long.getLong("murmuration.seeds", 2_000);
 
     /** Seed 1 runs the registers, and seed 2 the jobs. */

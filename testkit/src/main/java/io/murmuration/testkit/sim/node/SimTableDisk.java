@@ -37,6 +37,7 @@ public final class SimTableDisk {
     private boolean refilling;
     private boolean flawsAreTotal;
     private boolean inspecting;
+    private boolean full;
 
     /** How stored rows are corrupt. */
     enum Flaw {
@@ -117,7 +118,7 @@ public final class SimTableDisk {
     }
 
     void requireRoom() {
-        if (disk.full() && !inspecting) {
+        if ((full || disk.full()) && !inspecting) {
             throw TableFailed.disk("no space", null);
         }
     }
@@ -179,6 +180,11 @@ public final class SimTableDisk {
     }
 
     // ---- faults
+
+    /** Leaves room only for the journal, which would otherwise fail first. */
+    public void full(boolean now) {
+        full = now;
+    }
 
     /** Corrupts the open tables, the newest snapshot's source, or both, as they share files. */
     public void damage(SimRandom random) {

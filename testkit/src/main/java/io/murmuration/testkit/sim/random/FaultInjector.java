@@ -59,6 +59,7 @@ final class FaultInjector {
     void calm() {
         calm = true;
         for (SimNode node : simulation.replicas()) {
+            node.disk().tables().full(false);
             if (node.disk().tables().revealDamage()) {
                 simulation.kill(node, "its operator checks its tables", 0);
             }
@@ -189,6 +190,13 @@ final class FaultInjector {
     }
 
     private void fill(SimNode node, long lasting) {
+        if (node.group().hasEntities() && random.nextBoolean()) {
+            simulation.trace(
+                    "the tables of " + node.label() + " have no room for " + lasting / FaultProfile.MILLI + " ms");
+            node.disk().tables().full(true);
+            simulation.later(lasting, "", () -> node.disk().tables().full(false));
+            return;
+        }
         simulation.trace("the disk of " + node.name() + " is full for " + lasting / FaultProfile.MILLI + " ms");
         full(node, true);
         simulation.later(lasting, "the disk of " + node.name() + " has space again", () -> full(node, false));
