@@ -65,6 +65,10 @@ final class Replicas {
         return watching(shard, slots.apply(shard).start());
     }
 
+    CompletionStage<Boolean> stopIfEmpty(int shard) {
+        return watching(shard, slots.apply(shard).stopIfEmpty());
+    }
+
     /** The groups that have a running replica, in order. */
     Set<Integer> running() {
         watched.forEach((shard, known) -> {

@@ -122,7 +122,11 @@ public final class ServiceNode {
         context.cluster().note(began);
         if (namesake.standsBy(began)) {
             agent.standBy();
-            return CompletableFuture.completedFuture(settings.refresh());
+            // An initial member has started an empty replica, which a request to add this name could admit.
+            return replicas.stopIfEmpty(PlacementMap.PLACEMENT).thenApply(stopped -> {
+                resumed = resumed && !stopped;
+                return settings.refresh();
+            });
         }
         boolean whole = failures > 0 || began - wholeReadAt >= 0;
         return rounds.then(group.read(ASK_TIMEOUT, whole), map -> {
@@ -191,7 +195,7 @@ public final class ServiceNode {
 
     /** The placement group cannot bootstrap without all its initial members, even those that host no shard. */
     private CompletionStage<Void> resume() {
-        if (resumed) {
+        if (resumed || namesake.problem() != null) {
             return done();
         }
         List<String> members = settings.rules().initialMembers();

@@ -132,13 +132,22 @@ public final class GroupSlot {
             if (running == null) {
                 return switchTo(start);
             }
-            return running != joined
-                    ? done()
-                    : running.status()
-                            .thenCompose(status -> status.groupId().isEmpty()
-                                    ? node.hasReplica(name)
-                                    : CompletableFuture.completedFuture(true))
-                            .thenCompose(exists -> exists ? done() : switchTo(start));
+            return running != joined ? done() : hasGroup(running).thenCompose(has -> has ? done() : switchTo(start));
+        });
+    }
+
+    private CompletionStage<Boolean> hasGroup(Replica<?> running) {
+        return running.status()
+                .thenCompose(status ->
+                        status.groupId().isEmpty() ? node.hasReplica(name) : CompletableFuture.completedFuture(true));
+    }
+
+    /** Stops a replica that has found no group, so that none can add it. Returns whether it has done so. */
+    public CompletionStage<Boolean> stopIfEmpty() {
+        return routes.run(() -> {
+            Replica<?> running = replica();
+            return (running == null ? CompletableFuture.completedStage(true) : hasGroup(running))
+                    .thenCompose(keep -> (keep ? done() : stopRoute()).thenApply(any -> !keep));
         });
     }
 

@@ -84,6 +84,13 @@ final class RegressionSeedsTest {
                 .isPositive();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = 390)
+    void aSecondProcessIsNotAddedToThePlacementGroupInPlaceOfTheFirst(long seed) {
+        assertThat(BuiltInMachine.SHARDS.run(seed, cluster -> cluster).answered())
+                .isPositive();
+    }
+
     private static void recovers(SimulatedCluster<?> cluster) {
         assertThat(cluster.run(Registers::next).answered()).isPositive();
     }
