@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-rocksdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
       <artifactId>murmuration-testkit</artifactId>
     </dependency>
     <dependency>

@@ -69,6 +69,11 @@ final class Driver implements AutoCloseable {
         String unused = ask("rtt " + decimal(millis), RESPONSE_TIMEOUT);
     }
 
+    /** Writes this many keys. Later windows choose uniformly among them. */
+    void fill(int keys, int payload) throws IOException {
+        String unused = ask("fill " + keys + " " + payload, RESPONSE_TIMEOUT);
+    }
+
     /** Kills and restarts the leader, and returns the outage in milliseconds. */
     double failover() throws IOException {
         return Double.parseDouble(ask("kill", RESPONSE_TIMEOUT));
@@ -132,7 +137,7 @@ final class Driver implements AutoCloseable {
         }
     }
 
-    private List<ProcessHandle> processes() {
+    List<ProcessHandle> processes() {
         return Stream.concat(Stream.of(process.toHandle()), process.descendants())
                 .toList();
     }

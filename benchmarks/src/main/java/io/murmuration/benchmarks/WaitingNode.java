@@ -121,7 +121,7 @@ final class WaitingNode {
         return CompletableFuture.allOf(answered).thenApply(all -> count);
     }
 
-    private static <T> Predicate<T> announcing(CompletableFuture<Void> first, Predicate<T> condition) {
+    static <T> Predicate<T> announcing(CompletableFuture<Void> first, Predicate<T> condition) {
         return answer -> {
             first.complete(null);
             return condition.test(answer);

@@ -4,11 +4,15 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
 import java.util.Scanner;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.HdrHistogram.Histogram;
@@ -24,11 +28,17 @@ final class PeerDriver {
     private static final double SETTLE_SHARE = 0.15;
     /** The time that a killed node gets to start and catch up. */
     private static final Duration REJOIN = Duration.ofSeconds(8);
+    /** etcd allows 128 operations in a transaction. */
+    private static final int FILL_BATCH = 125;
+
+    private static final int FILL_BATCHES_IN_FLIGHT = 8;
 
     private final PeerAdapter adapter;
     private final Ports ports;
     private final PeerNodes nodes;
     private final List<DelayRelay> relays = new ArrayList<>();
+    /** The number of keys that {@link #fill} has written, or 0. */
+    private volatile int filled;
 
     private PeerDriver(PeerAdapter adapter, Ports ports, Path directory) {
         this.adapter = adapter;
@@ -79,14 +89,33 @@ final class PeerDriver {
                             case "settings" -> adapter.settings();
                             case "add", "read" -> window(client, operation, requests);
                             case "slow" -> windowWithSlowFollower(client, requests);
+                            case "fill" -> fill(client, requests.nextInt(), requests.nextInt());
                             case "rtt" -> roundTrip(requests.nextDouble());
                             case "kill" -> failover(client);
                             default ->
                                 throw new IllegalArgumentException("Unknown request " + operation
-                                        + ". Use settings, add, read, slow, rtt or kill.");
+                                        + ". Use settings, add, read, slow, fill, rtt or kill.");
                         });
             }
         }
+    }
+
+    private String fill(PeerClient client, int keys, int commandBytes) {
+        Queue<CompletableFuture<?>> batches = new ArrayDeque<>();
+        for (int from = 0; from < keys; from += FILL_BATCH) {
+            if (batches.size() == FILL_BATCHES_IN_FLIGHT) {
+                batches.remove().join();
+            }
+            batches.add(client.fill(from, Math.min(keys, from + FILL_BATCH), commandBytes));
+        }
+        batches.forEach(CompletableFuture::join);
+        filled = keys;
+        return "ok";
+    }
+
+    /** After a fill, a random one of its keys replaces the load's. */
+    private long spread(long key) {
+        return filled == 0 ? key : ThreadLocalRandom.current().nextInt(filled);
     }
 
     private String roundTrip(double millis) {
@@ -149,8 +178,11 @@ final class PeerDriver {
         int inFlight = request.nextInt();
         int commandBytes = request.nextInt();
         long millis = Math.round(request.nextDouble() * 1_000);
-        PeerLoad load =
-                new PeerLoad(operation.equals("read") ? client::read : key -> client.add(key, commandBytes), inFlight);
+        PeerLoad load = new PeerLoad(
+                operation.equals("read")
+                        ? key -> client.read(spread(key))
+                        : key -> client.add(spread(key), commandBytes),
+                inFlight);
         load.start();
         TimeUnit.MILLISECONDS.sleep(Math.round(SETTLE_SHARE * millis));
         int leader = client.leader();

@@ -4,6 +4,8 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.maintenance.StatusResponse;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.PutOption;
 import io.murmuration.benchmarks.peers.LeaderRefresh;
 import io.murmuration.benchmarks.peers.PeerClient;
 import io.murmuration.benchmarks.peers.Ports;
@@ -12,12 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +29,11 @@ import org.slf4j.LoggerFactory;
  */
 final class EtcdClient implements PeerClient {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdClient.class);
+    private static final long KEY_BASE = 10_000_000;
 
     private final Ports ports;
     private final List<Client> clients = new ArrayList<>();
     private final List<KV> stores = new ArrayList<>();
-    private final List<ByteSequence> keys = new ArrayList<>();
     /** One for each command size. */
     private final Map<Integer, ByteSequence> values = new ConcurrentHashMap<>();
 
@@ -50,23 +52,36 @@ final class EtcdClient implements PeerClient {
             clients.add(client);
             stores.add(client.getKVClient());
         }
-        for (int key = 0; key < KEYS; key++) {
-            keys.add(ByteSequence.from(String.format(Locale.ROOT, "k%07d", key), StandardCharsets.US_ASCII));
-        }
     }
 
     @Override
     public CompletableFuture<Long> add(long key, int commandBytes) {
-        // The value is the padding: the command without its key and delta.
-        ByteSequence value = values.computeIfAbsent(
-                commandBytes, bytes -> ByteSequence.from(new byte[Math.max(1, bytes - 2 * Long.BYTES)]));
-        return call(store -> store.put(keys.get((int) key), value))
+        return call(store -> store.put(key(key), value(commandBytes)))
                 .thenApply(reply -> reply.getHeader().getRevision());
     }
 
     @Override
+    public CompletableFuture<?> fill(long from, long until, int commandBytes) {
+        Op[] puts = LongStream.range(from, until)
+                .mapToObj(key -> Op.put(key(key), value(commandBytes), PutOption.DEFAULT))
+                .toArray(Op[]::new);
+        return stores.get(leader).txn().Then(puts).commit().orTimeout(1, TimeUnit.MINUTES);
+    }
+
+    /** Has eight digits, for up to 90,000,000 keys. */
+    private static ByteSequence key(long number) {
+        return ByteSequence.from(String.valueOf(KEY_BASE + number), StandardCharsets.US_ASCII);
+    }
+
+    /** The value is the padding: the command without its key and delta. */
+    private ByteSequence value(int commandBytes) {
+        return values.computeIfAbsent(
+                commandBytes, bytes -> ByteSequence.from(new byte[Math.max(1, bytes - 2 * Long.BYTES)]));
+    }
+
+    @Override
     public CompletableFuture<Long> read(long key) {
-        return call(store -> store.get(keys.get((int) key)))
+        return call(store -> store.get(key(key)))
                 .thenApply(reply ->
                         reply.getKvs().isEmpty() ? 0L : reply.getKvs().get(0).getVersion());
     }
