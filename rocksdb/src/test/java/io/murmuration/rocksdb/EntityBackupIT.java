@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backs up, restores and recovers entities with the command-line tool. */
-@Tag("extended")
+@Tag("slow")
 @Tag("parallel")
 final class EntityBackupIT {
 
