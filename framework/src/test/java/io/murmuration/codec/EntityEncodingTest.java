@@ -134,6 +134,7 @@ class EntityEncodingTest {
     }
 
     @Test
+    @SuppressWarnings("NullOptional") // it is decoded as an empty one
     void anEntityThatOnlyReadsTheSameIsRefusedToo() {
         Table<Tags> table = new Table<>(system, new Tags(Optional.of("none")), (tags, text) -> new Tags(null));
         assertThat(table.codec.encode(new Tags(null)))
