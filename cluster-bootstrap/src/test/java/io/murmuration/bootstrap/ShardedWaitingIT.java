@@ -63,7 +63,10 @@ final class ShardedWaitingIT {
         List<CompletableFuture<Long>> afterMove = waitsFor(2);
         List<CompletableFuture<Long>> afterFailover = waitsFor(3);
 
-        String drained = shard().voters().get(0);
+        // A shard serves before its leader has reported to the map.
+        String drained = await().atMost(LONG)
+                .until(() -> shard().voters(), voters -> !voters.isEmpty())
+                .get(0);
         Murmuration leaving = Murmuration.get(nodes.get(numberOf(drained)).system());
         await().atMost(LONG)
                 .until(() -> result(client.admin().placement(LONG)).nodes().size() == HOSTS);
