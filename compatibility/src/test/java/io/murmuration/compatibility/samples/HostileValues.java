@@ -22,6 +22,7 @@ final class HostileValues {
             long.class, List.of(1L, 30L),
             Duration.class, List.of(Duration.ofSeconds(1)),
             Instant.class, List.of(Instant.EPOCH),
+            Optional.class, List.of(Optional.empty()),
             UUID.class, List.of(new UUID(0, 1)));
 
     private static final Map<Class<?>, List<?>> EXTREME = Map.of(
@@ -40,6 +41,8 @@ final class HostileValues {
                     Duration.ofSeconds(Long.MAX_VALUE, 999_999_999)),
             Instant.class,
             Arrays.asList(null, Instant.MIN, Instant.MAX),
+            Optional.class, // of a text
+            Arrays.asList(null, Optional.of(""), Optional.of("x".repeat(20_000)), Optional.of("\ud800")),
             UUID.class,
             Arrays.asList(null, new UUID(0, 0), new UUID(-1, -1)));
 
