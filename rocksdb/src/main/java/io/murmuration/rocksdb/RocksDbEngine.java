@@ -48,7 +48,9 @@ public final class RocksDbEngine implements TableEngine {
      */
     public RocksDbEngine(long memoryBytes) {
         RocksDB.loadLibrary();
-        cache = new LRUCache(memoryBytes, 3, false, INDEX_SHARE);
+        // A write buffer is charged in pieces of 256 KiB, one of which would fill a part of a small cache.
+        int partBits = memoryBytes < 64 * MIB ? 0 : 3;
+        cache = new LRUCache(memoryBytes, partBits, false, INDEX_SHARE);
         writeBuffers = new WriteBufferManager(memoryBytes / 2, cache);
         filter = new BloomFilter(FILTER_BITS_PER_KEY);
         statistics = new Statistics();
