@@ -90,17 +90,18 @@ final class VoteHandler {
     }
 
     /**
-     * Whether this node restarted less than T ago. It has forgotten its promise to the last leader's lease, so it
-     * grants nothing for one election timeout (F4). That includes the sole voter of an uncommitted configuration, which
-     * may have made the same promise.
+     * Whether this node restarted less than T ago. It has forgotten its promise to the last leader's lease, so it acts
+     * for one election timeout as if it had just heard that leader (F4): it votes only in a leadership transfer, before
+     * which the leader gives up its lease. That includes the sole voter of an uncommitted configuration, which may have
+     * made the same promise.
      */
     boolean inGrace(long now) {
         return restarted && now - startedAt < state.timeout;
     }
 
     private boolean refuses(long now, boolean transfer) {
-        return inGrace(now)
-                || LeaderStickiness.refuses(leads.getAsBoolean(), leaderTracker.silence(now), state.timeout, transfer);
+        long silence = inGrace(now) ? 0 : leaderTracker.silence(now);
+        return LeaderStickiness.refuses(leads.getAsBoolean(), silence, state.timeout, transfer);
     }
 
     private void refuse(Peer from, PreVote request) {

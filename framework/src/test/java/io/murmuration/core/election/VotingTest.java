@@ -308,13 +308,20 @@ final class VotingTest {
         rig.passes(Rig.T.minusNanos(1));
 
         List<Effect> vote = rig.receives(N2, new RequestVote(9, END, false));
-        List<Effect> transfer = rig.receives(N2, new RequestVote(9, END, true));
         List<Effect> preVote = rig.receives(N2, new PreVote(9, END));
 
         assertThat(said(vote)).containsExactly(new VoteReply(3, false));
-        assertThat(said(transfer)).containsExactly(new VoteReply(3, false));
         assertThat(said(preVote)).containsExactly(new PreVoteReply(3, 9, false));
         assertThat(rig.term()).isEqualTo(3);
+    }
+
+    /** In a rolling restart, the leader may shut down right after this voter has returned. */
+    @Test
+    void restartedVoterVotesInALeadershipTransferAtOnce() {
+        Rig rig = Rig.restarted(THREE, new Ballot(3, N2), END);
+
+        assertThat(said(rig.receivesAndSettles(N2, new RequestVote(4, END, true))))
+                .containsExactly(new VoteReply(4, true));
     }
 
     @Test

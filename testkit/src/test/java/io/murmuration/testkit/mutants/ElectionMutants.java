@@ -235,9 +235,15 @@ final class ElectionMutants {
                                 "no grace period after a restart",
                                 "fence rule F4",
                                 "a restarted voter votes while a lease that it granted is valid")
-                        .patch(VOTER, "return inGrace(now) || LeaderStickiness", "return LeaderStickiness")
+                        .patch(VOTER, "inGrace(now) ? 0 : leaderTracker.silence(now)", "leaderTracker.silence(now)")
                         .caughtByUnitTest(
-                                TESTS + "VotingTest#restartedVoterRejectsVotesAndKeepsItsTermForOneElectionTimeout"));
+                                TESTS + "VotingTest#restartedVoterRejectsVotesAndKeepsItsTermForOneElectionTimeout"),
+                Mutant.of(
+                                "grace period refuses a leadership transfer",
+                                "thesis 3.10",
+                                "a rolling restart leaves the group without a leader for an election timeout")
+                        .patch(VOTER, "return LeaderStickiness", "return inGrace(now) || LeaderStickiness")
+                        .caughtByUnitTest(TESTS + "VotingTest#restartedVoterVotesInALeadershipTransferAtOnce"));
     }
 
     static List<Mutant> reads() {
