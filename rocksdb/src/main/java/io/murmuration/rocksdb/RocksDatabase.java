@@ -43,7 +43,7 @@ final class RocksDatabase implements TableEngine.Database {
      * A restart would meet a bad sector again, so it counts as corruption. RocksDB reports it like a process that is
      * out of file descriptors, so this tries whether another file can be read.
      */
-    private TableFailed readFailure(RocksDBException cause) {
+    TableFailed readFailure(RocksDBException cause) {
         try {
             Files.readAllBytes(Path.of(db.getName(), "CURRENT"));
             return TableFailed.corrupt(String.valueOf(cause.getMessage()), cause);

@@ -1,6 +1,5 @@
 package io.murmuration.actor.replica;
 
-import io.murmuration.actor.table.TableExport;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
@@ -17,19 +16,19 @@ final class BackupLeases {
 
     private final Scheduler scheduler;
     private final Executor threads;
-    private final ArrayDeque<TableExport> leased = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> leased = new ArrayDeque<>();
 
     BackupLeases(Scheduler scheduler, Executor threads) {
         this.scheduler = scheduler;
         this.threads = threads;
     }
 
-    TableExport add(TableExport export) {
-        leased.add(export);
+    /** Runs {@code release} when the lease ends, possibly twice. */
+    void add(Runnable release) {
+        leased.add(release);
         if (leased.size() > LEASES_MAX) {
-            threads.execute(leased.remove()::close);
+            threads.execute(leased.remove());
         }
-        scheduler.scheduleOnce(LEASE, export::close, ExecutionContext.fromExecutor(threads));
-        return export;
+        scheduler.scheduleOnce(LEASE, release, ExecutionContext.fromExecutor(threads));
     }
 }

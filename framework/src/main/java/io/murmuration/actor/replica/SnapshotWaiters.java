@@ -102,13 +102,14 @@ final class SnapshotWaiters {
             answer(held, bytes == null ? null : BackupFormat.write(group, context.id(), held, bytes, millis));
             return;
         }
-        driver.export(
-                bytes,
-                export -> answer(
-                        held,
-                        export == null
-                                ? null
-                                : BackupFormat.header(group, context.id(), held, leases.add(export), millis)));
+        driver.export(bytes, export -> {
+            if (export == null) {
+                answer(held, null);
+                return;
+            }
+            leases.add(export::close);
+            answer(held, BackupFormat.header(group, context.id(), held, export, millis));
+        });
     }
 
     private void answer(Held held, SnapshotsMessage.@Nullable Exported backup) {

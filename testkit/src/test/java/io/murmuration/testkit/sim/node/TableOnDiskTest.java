@@ -1,8 +1,10 @@
 package io.murmuration.testkit.sim.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.actor.table.ChangesBudget;
+import io.murmuration.actor.table.TableImport;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Effect;
@@ -14,6 +16,7 @@ import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.apply.entities.EntityHash;
 import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
@@ -21,6 +24,9 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.core.model.table.TableEnvelope;
+import io.murmuration.core.model.table.TableWriter;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -41,6 +47,7 @@ final class TableOnDiskTest {
             .on(Put.class, (value, put, meta) -> Applied.of(put.value()))
             .build();
     private final SimCodec codec = new SimCodec(null, List.of(), true);
+    private boolean headsAreUnreadable;
 
     private final TableSnapshots.Heads heads = new TableSnapshots.Heads() {
         @Override
@@ -50,6 +57,9 @@ final class TableOnDiskTest {
 
         @Override
         public Image<?> decode(Blocks head, UnaryOperator<Image<?>> complete) {
+            if (headsAreUnreadable) {
+                throw new Codec.CodecException("unknown head", null);
+            }
             return complete.apply(Image.of((Snapshot) codec.snapshot(head), codec));
         }
     };
@@ -103,6 +113,17 @@ final class TableOnDiskTest {
                 loaded.withState(entities.with(entities.table().slot("a").with(2, 1)));
 
         assertThat(hash(loaded)).isEqualTo(unwritten).isNotEqualTo(hash(other));
+    }
+
+    @Test
+    void anUnreadableHeadEndsADownloadBeforeItsRowsArrive() {
+        TableEnvelope envelope = new TableEnvelope(1_000, 100_000, "", Blocks.of(new byte[16]));
+        TableWriter writer = new TableWriter(envelope, RowCursor.EMPTY);
+        byte[] beginning = writer.next((int) (writer.size() - envelope.rowBytes() - Integer.BYTES));
+        TableImport download = snapshots.startImport();
+        headsAreUnreadable = true;
+
+        assertThatThrownBy(() -> download.add(Blocks.of(beginning))).hasMessage("unknown head");
     }
 
     private String hash(Image<?> image) {
