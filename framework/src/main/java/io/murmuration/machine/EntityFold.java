@@ -9,6 +9,8 @@ import java.util.Objects;
 
 /** Applies the fold of one entity to the table. Replay depends on all of this, including the texts and timer keys. */
 record EntityFold<E, C, R>(Fold<E, C, R> fold) implements Fold<Entities<E>, C, R> {
+    private static final String KEY_RULE = " must have 1 to " + Keys.LENGTH_MAX + " characters of valid Unicode.";
+
     @Override
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the table holds what the folds have returned
     public Applied<Entities<E>, R> apply(Entities<E> entities, C command, Meta meta) {
@@ -16,8 +18,7 @@ record EntityFold<E, C, R>(Fold<E, C, R> fold) implements Fold<Entities<E>, C, R
         EntitySchema<E> schema = state.schema();
         String key = schema.keyOf(Objects.requireNonNull(command));
         if (key == null) {
-            return Applied.rejected(
-                    state, "The key of an entity must have 1 to " + Keys.LENGTH_MAX + " characters of valid Unicode.");
+            return Applied.rejected(state, "The key of an entity" + KEY_RULE);
         }
 
         EntityTable.Slot slot = state.table().slot(key);
@@ -32,6 +33,15 @@ record EntityFold<E, C, R>(Fold<E, C, R> fold) implements Fold<Entities<E>, C, R
         if (shared && hash != before.hashCode()) {
             throw new IllegalStateException("The fold for " + command.getClass().getSimpleName()
                     + " has modified the initial entity, which all keys share. Return a new entity instead.");
+        }
+
+        for (Action action : result.actions()) {
+            // Its receiver would reject it after this entity has changed, and nobody would be told.
+            if (action instanceof Action.Emit emit
+                    && schema.commands().isInstance(emit.effect())
+                    && schema.keyOf(emit.effect()) == null) {
+                return Applied.rejected(state, "The key of the receiving entity" + KEY_RULE);
+            }
         }
 
         E after = result.state();

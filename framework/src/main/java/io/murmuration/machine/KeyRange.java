@@ -53,6 +53,7 @@ public record KeyRange(String from, Optional<String> until, int limit) {
      * @param prefix the text, which may be empty
      */
     public static KeyRange withPrefix(String prefix) {
+        requireUnicode(prefix);
         int[] points = prefix.codePoints().toArray();
         for (int last = points.length - 1; last >= 0; last--) {
             if (points[last] < Character.MAX_CODE_POINT) {

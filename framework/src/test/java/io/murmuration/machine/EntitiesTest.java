@@ -29,6 +29,8 @@ class EntitiesTest {
 
     record Later(String key, String timer, String target) implements Change, Command<Void> {}
 
+    record Give(String key, String to) implements Change, Command<Void> {}
+
     record Get(String key) implements Query<Long> {}
 
     private final StateMachine<Entities<Long>> machine = Entities.startingFrom(0L, Change.class, Change::key)
@@ -41,6 +43,12 @@ class EntitiesTest {
                     Later.class,
                     (count, later, meta) ->
                             Applied.of(count).schedule(later.timer(), Duration.ZERO, new Remove(later.target())))
+            .on(
+                    Give.class,
+                    (count, give, meta) -> Applied.of(count)
+                            .emit("gifts", new Add(give.to(), count))
+                            .delete())
+            .emitting(Add.class)
             .answering(Get.class, Get::key, (count, get) -> count)
             .build();
 
@@ -83,6 +91,20 @@ class EntitiesTest {
         assertThat(apply(new Add("k".repeat(257), 1)).reason()).isNotNull();
         assertThat(state.find(key)).isEmpty();
         assertThat(state.size()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @NullAndEmptySource
+    @ValueSource(strings = "\uD800")
+    void aCommandThatSendsToAnInvalidKeyIsRejectedAndChangesNothing(String to) {
+        apply(new Add("a", 5));
+
+        Applied<?, ?> result = apply(new Give("a", to));
+
+        assertThat(result.reason()).startsWith("The key of the receiving entity must have 1 to 256 characters");
+        assertThat(result.actions()).isEmpty();
+        assertThat(state.find("a")).contains(5L);
+        assertThat(apply(new Give("a", "b")).actions()).containsExactly(new Action.Emit("gifts", new Add("b", 5)));
     }
 
     @Test
@@ -144,6 +166,7 @@ class EntitiesTest {
         assertThat(KeyRange.all().limitedTo(Integer.MAX_VALUE).limit()).isEqualTo(KeyRange.LIMIT_MAX);
         assertThatThrownBy(() -> KeyRange.all().limitedTo(0)).hasMessageContaining("at least 1");
         assertThatThrownBy(() -> KeyRange.withPrefix("\uD800")).hasMessageContaining("valid Unicode");
+        assertThatThrownBy(() -> KeyRange.withPrefix(null)).hasMessage("A bound of a key range is null.");
     }
 
     private List<String> all(KeyRange range) {

@@ -8,6 +8,7 @@ import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
 import java.time.Instant;
@@ -618,6 +619,10 @@ public final class StateMachineTestKit<S> {
         }
 
         private List<PendingTimer> timersOf(String key) {
+            if (EntityState.in(kit.machine.initial()) != null && !key.contains("/")) {
+                throw new IllegalArgumentException(
+                        "Each entity has its own timers. Name this one as \"ENTITY/" + key + "\".");
+            }
             return kit.timers().stream()
                     .filter(timer -> timer.key().equals(key))
                     .toList();

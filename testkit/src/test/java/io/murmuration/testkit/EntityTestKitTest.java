@@ -73,6 +73,14 @@ final class EntityTestKitTest {
     }
 
     @Test
+    void aTimerKeyWithoutItsEntityIsRefused() {
+        var scheduled = KIT.given(new Add("a", 1)).when(new ExpireIn("a", HOUR));
+
+        assertThatThrownBy(() -> scheduled.thenNoTimer("expiry")).hasMessageContaining("\"ENTITY/expiry\"");
+        scheduled.thenNoTimer("b/expiry");
+    }
+
+    @Test
     void anEmittedCommandIsAppliedWhenItIsDeliveredAndAnotherEffectIsOnlyCompleted() {
         KIT.given(new Order("a"))
                 .when(new Move("a", "b", 7))

@@ -5,6 +5,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityRefused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +51,9 @@ public final class QueryEvaluator {
             LOG.debug("[{} machine] a query failed query={} index={}", group, name, index, thrown);
             NotAppliedException.QueryFailed failed = new NotAppliedException.QueryFailed(
                     "The query " + name + " failed at index " + index + " of group " + group + ": " + describe(thrown)
-                            + " Fix the query handler: it must return a result in every state.");
+                            + (thrown instanceof EntityRefused
+                                    ? ""
+                                    : " Fix the query handler: it must return a result in every state."));
             failed.addSuppressed(thrown);
             throw failed;
         }

@@ -276,7 +276,9 @@ public final class HashCollector {
         String retry = " Retry with a longer timeout.";
         return switch (report == null ? Stage.FORWARDED : report.stage()) {
             case FORWARDED -> "Its state machine did not answer in time. Check it for a slow or blocked fold." + retry;
-            case NO_STATE -> "It has no state, and waits for a snapshot from another member." + retry;
+            case NO_STATE ->
+                "It has no state, and waits for a snapshot from another member. Check its log for a snapshot that"
+                        + " it cannot read, or retry with a longer timeout.";
             case BEHIND ->
                 attempt == 0
                         ? "The timeout ended before an index was chosen." + retry
