@@ -58,7 +58,7 @@ public final class VerifyCommand extends RemoteCommand {
             return "the states of " + names(differing) + " differ, and none has a majority.";
         }
         return "the state of " + names(differing) + " differs from the majority's. Fix the cause, then run"
-                + " \"murmuration reseed\" with the URL of each node that differs. If the nodes run releases whose state"
-                + " types differ, finish the upgrade and verify again instead.";
+                + " \"murmuration reseed\" with the URL of each node that differs. During a migration, finish"
+                + " the upgrade and verify again instead.";
     }
 }
