@@ -68,6 +68,8 @@ final class TableStatusIT {
         assertThat(view().at("/entities/unwrittenBytes").asLong()).isPositive();
         join(replica.admin().snapshot(LONG));
         await().atMost(LONG).until(() -> view().at("/entities/unwrittenBytes").asLong() == 0);
+        cluster.stop(1); // empties the heap, so that the reads reach RocksDB
+        startNode();
         for (int n = 0; n < 20; n++) {
             assertThat(join(replica.query(new Account.Balance("a" + n)))).isEqualTo(1);
         }

@@ -122,6 +122,10 @@ final class EntityMutants {
                         .patch(MACHINE, "waitsForCopy() || waitsForTable();", "waitsForCopy();")
                         .withEntities("SLOW_DISK")
                         .caughtBy("TABLE_BOUNDED"),
+                Mutant.of("written changes never evicted", SOURCE, "the whole table ends up in the heap")
+                        .patch(ROWS, "boolean evicts = backing != null &&", "boolean evicts = false &&")
+                        .withEntities("LOSS")
+                        .caughtBy("TABLE_BOUNDED"),
                 Mutant.of("no resumption after a snapshot", SOURCE, "committed entries wait for the next one")
                         .patch(
                                 MACHINE,

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * returns it, and decoded for each use, so tables in the heap and on disk behave alike.
  *
  * <p>Without a {@link Backing}, the tree holds all rows. With one, it holds the changes that no snapshot has written
- * yet, deletions included. A dry run therefore needs no copy: its changes only extend its own tree.
+ * yet, deletions included. A dry run therefore needs no copy: its changes only extend its own tree. Written changes
+ * stay in the tree as a cache, until it has used up its heap.
  */
 public final class RowTable implements EntityTable {
     /** What a change takes in the heap besides its key and value: a node and two array headers. */
@@ -35,38 +36,44 @@ public final class RowTable implements EntityTable {
     private record Context(
             Codec codec, boolean copiesInitial, @Nullable Backing backing) {}
 
+    /**
+     * What the tree of a table on disk takes in the heap.
+     *
+     * @param unwrittenBytes the part of the changes after {@code writtenIndex}
+     */
+    private record Footprint(long bytes, long unwrittenBytes, long writtenIndex) {
+        static final Footprint NONE = new Footprint(0, 0, 0);
+
+        Footprint plus(byte[] key, KeyTree.@Nullable Node<byte[]> replaced, byte[] value) {
+            long added = changeBytes(key, value);
+            long freed = replaced == null ? 0 : changeBytes(key, Objects.requireNonNull(replaced.value()));
+            long freedUnwritten = replaced != null && replaced.index() > writtenIndex ? freed : 0;
+            return new Footprint(bytes + added - freed, unwrittenBytes + added - freedUnwritten, writtenIndex);
+        }
+    }
+
     private final Context context;
     private final KeyTree<byte[]> tree;
     private final long size;
     private final long rowBytes;
-    private final long treeBytes;
+    private final Footprint footprint;
 
     /** The log index of the last command that was folded into it. */
     private final long index;
 
-    /** The tree holds no change up to this index. */
-    private final long trimmedIndex;
-
-    private RowTable(
-            Context context,
-            KeyTree<byte[]> tree,
-            long size,
-            long rowBytes,
-            long treeBytes,
-            long index,
-            long trimmedIndex) {
+    private RowTable(Context context, KeyTree<byte[]> tree, long size, long rowBytes, Footprint footprint, long index) {
         this.context = context;
         this.tree = tree;
         this.size = size;
         this.rowBytes = rowBytes;
-        this.treeBytes = treeBytes;
+        this.footprint = footprint;
         this.index = index;
-        this.trimmedIndex = trimmedIndex;
     }
 
     /** An empty table in the heap. */
     public static RowTable empty(Codec codec, Object initial) {
-        return new RowTable(new Context(codec, !codec.isImmutable(initial), null), KeyTree.empty(), 0, 0, 0, 0, 0);
+        Context heap = new Context(codec, !codec.isImmutable(initial), null);
+        return new RowTable(heap, KeyTree.empty(), 0, 0, Footprint.NONE, 0);
     }
 
     /** The table of a replica's state, or null if that holds no entities. */
@@ -97,19 +104,20 @@ public final class RowTable implements EntityTable {
     /** A table in the heap with these rows, which are in ascending order. */
     public RowTable holding(List<KeyTree.Node<byte[]>> rows, long bytes) {
         Context heap = new Context(context.codec(), context.copiesInitial(), null);
-        return new RowTable(heap, KeyTree.ofSorted(rows), rows.size(), bytes, 0, 0, 0);
+        return new RowTable(heap, KeyTree.ofSorted(rows), rows.size(), bytes, Footprint.NONE, 0);
     }
 
     /** A table without changes, over rows on disk. */
     public RowTable over(Backing backing, long rows, long bytes) {
         Context disk = new Context(context.codec(), context.copiesInitial(), backing);
-        return new RowTable(disk, KeyTree.empty(), rows, bytes, 0, 0, 0);
+        return new RowTable(disk, KeyTree.empty(), rows, bytes, Footprint.NONE, 0);
     }
 
     /** Turns the rows that folds have added to an empty table in the heap into changes of an empty table on disk. */
     public RowTable movedTo(Backing empty) {
         Context disk = new Context(context.codec(), context.copiesInitial(), empty);
-        return new RowTable(disk, tree, size, rowBytes, rowBytes + size * CHANGE_OVERHEAD_BYTES, index, 0);
+        long bytes = rowBytes + size * CHANGE_OVERHEAD_BYTES;
+        return new RowTable(disk, tree, size, rowBytes, new Footprint(bytes, bytes, 0), index);
     }
 
     @Override
@@ -124,7 +132,12 @@ public final class RowTable implements EntityTable {
 
     /** The heap that the unwritten changes of a table on disk take. */
     public long changesBytes() {
-        return treeBytes;
+        return footprint.unwrittenBytes();
+    }
+
+    /** The heap that a table on disk takes, including the written changes that it still holds. */
+    public long heapBytes() {
+        return footprint.bytes();
     }
 
     public long index() {
@@ -169,7 +182,7 @@ public final class RowTable implements EntityTable {
             @Override
             public EntityTable with(@Nullable Object entity, long at) {
                 byte[] next = entity == null ? Row.DELETED : encode(text, entity);
-                return changed(key, value, change != null, next, at).trimmed();
+                return changed(key, value, change, next, at).trimmed();
             }
         };
     }
@@ -191,29 +204,30 @@ public final class RowTable implements EntityTable {
         }
     }
 
-    private RowTable changed(byte[] key, byte[] before, boolean wasInTree, byte[] after, long at) {
+    private RowTable changed(
+            byte[] key, byte[] before, KeyTree.@Nullable Node<byte[]> replaced, byte[] after, long at) {
         if (Arrays.equals(before, after)) {
-            return new RowTable(context, tree, size, rowBytes, treeBytes, at, trimmedIndex);
+            return new RowTable(context, tree, size, rowBytes, footprint, at);
         }
         long rows = size + Integer.signum(after.length) - Integer.signum(before.length);
         long bytes = rowBytes + Row.size(key, after) - Row.size(key, before);
         if (context.backing() == null) {
             KeyTree<byte[]> next = after.length == 0 ? tree.without(key) : tree.with(key, after, at);
-            return new RowTable(context, next, rows, bytes, 0, at, 0);
+            return new RowTable(context, next, rows, bytes, Footprint.NONE, at);
         }
-        long grown = wasInTree ? after.length - before.length : heapBytes(key, after);
-        return new RowTable(context, tree.with(key, after, at), rows, bytes, treeBytes + grown, at, trimmedIndex);
+        return new RowTable(context, tree.with(key, after, at), rows, bytes, footprint.plus(key, replaced, after), at);
     }
 
-    private static long heapBytes(byte[] key, byte[] value) {
+    private static long changeBytes(byte[] key, byte[] value) {
         return (long) CHANGE_OVERHEAD_BYTES + key.length + value.length;
     }
 
-    /** Returns an equal table without the changes that have been written since the last call. */
+    /** Returns an equal table that knows which changes have been written, and drops those if its heap is used up. */
     public RowTable trimmed() {
         Backing backing = context.backing();
         long written = backing == null ? 0 : backing.writtenIndex();
-        if (written <= trimmedIndex) {
+        boolean evicts = backing != null && footprint.bytes() >= 2 * backing.changesBytesMax();
+        if (written <= footprint.writtenIndex() && !(evicts && footprint.bytes() > footprint.unwrittenBytes())) {
             return this;
         }
         List<KeyTree.Node<byte[]>> kept = new ArrayList<>();
@@ -222,10 +236,11 @@ public final class RowTable implements EntityTable {
             KeyTree.Node<byte[]> node = nodes.next();
             if (node.index() > written) {
                 kept.add(node);
-                bytes += heapBytes(node.key(), Objects.requireNonNull(node.value()));
+                bytes += changeBytes(node.key(), Objects.requireNonNull(node.value()));
             }
         }
-        return new RowTable(context, KeyTree.ofSorted(kept), size, rowBytes, bytes, index, written);
+        Footprint next = new Footprint(evicts ? bytes : footprint.bytes(), bytes, written);
+        return new RowTable(context, evicts ? KeyTree.ofSorted(kept) : tree, size, rowBytes, next, index);
     }
 
     /** Passes on the changes after an index, in the order of their keys. */
@@ -240,13 +255,13 @@ public final class RowTable implements EntityTable {
     /** Whether a snapshot should write the changes now. */
     public boolean isSnapshotDue() {
         Backing backing = context.backing();
-        return backing != null && (treeBytes >= backing.changesBytesMax() || backing.isImported());
+        return backing != null && (changesBytes() >= backing.changesBytesMax() || backing.isImported());
     }
 
     /** Whether folding must wait for a snapshot that is writing the changes. */
     public boolean isFull() {
         Backing backing = context.backing();
-        return backing != null && treeBytes >= 2 * backing.changesBytesMax();
+        return backing != null && changesBytes() >= 2 * backing.changesBytesMax();
     }
 
     /** Returns all rows. Unlike this table, the cursor stays readable when later changes are written. */

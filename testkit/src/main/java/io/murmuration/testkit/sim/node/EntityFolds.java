@@ -79,11 +79,11 @@ final class EntityFolds implements StateMachine.Observer {
     private void requireBounded(RowTable before, RowTable after) {
         Backing disk = after.backing();
         long bytesMax = disk == null ? Long.MAX_VALUE : 2 * disk.changesBytesMax();
-        if (before.trimmed().changesBytes() < bytesMax) {
+        if (before.trimmed().heapBytes() < bytesMax) {
             foldsOverBudget = 0;
-        } else if (after.changesBytes() > before.changesBytes() && ++foldsOverBudget > FOLDS_OVER_BUDGET_MAX) {
-            throw Invariant.TABLE_BOUNDED.violatedBy(node.name() + " keeps folding with " + after.changesBytes()
-                    + " bytes of unwritten changes, although its share of the heap is " + bytesMax + ".");
+        } else if (after.heapBytes() > before.heapBytes() && ++foldsOverBudget > FOLDS_OVER_BUDGET_MAX) {
+            throw Invariant.TABLE_BOUNDED.violatedBy(node.name() + " keeps folding with " + after.heapBytes()
+                    + " bytes of changes, although its share of the heap is " + bytesMax + ".");
         }
     }
 }
