@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
-import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.ForkJoinExecutorConfigurator;
@@ -90,12 +89,7 @@ public final class ElasticPool extends AbstractExecutorService {
     }
 
     private synchronized ElasticPool checkedBy(Scheduler scheduler, Duration every) {
-        try {
-            checking = scheduler.scheduleWithFixedDelay(
-                    every, every, this::check, ExecutionContexts.fromExecutor(Runnable::run));
-        } catch (IllegalStateException terminated) {
-            // Pekko creates a pool again for a late task of a terminated system, which has nothing left to protect.
-        }
+        checking = StallChecks.schedule(scheduler, every, this::check);
         return this;
     }
 

@@ -20,7 +20,6 @@ import org.apache.pekko.actor.ActorContext;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
-import org.apache.pekko.dispatch.ExecutionContexts;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
@@ -72,10 +71,8 @@ public final class EventLoopGroup extends AbstractExecutorService {
         loops.forEach(EventLoop::start);
     }
 
-    /** Starts the stall checks. They run on the scheduler's thread, which wakes regularly anyway. */
     private EventLoopGroup checkedBy(Scheduler scheduler) {
-        checking = scheduler.scheduleWithFixedDelay(
-                CHECK_INTERVAL, CHECK_INTERVAL, this::checkForStall, ExecutionContexts.fromExecutor(Runnable::run));
+        checking = StallChecks.schedule(scheduler, CHECK_INTERVAL, this::checkForStall);
         return this;
     }
 
