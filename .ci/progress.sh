@@ -18,9 +18,11 @@ forget_progress() {
     sources_hash >"$progress/sources"
 }
 
-# Prints the names of the classes that have tests, as in io.murmuration.TidyTest.
+# Prints the names of the classes that have tests, as in io.murmuration.TidyTest. SpringBootIT runs those of its own
+# project, and checks their number.
 test_classes() {
-    git grep --untracked -lE '^ *@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|ArchTest)\b' -- '*.java' |
+    git grep --untracked -lE '^ *@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|ArchTest)\b' -- '*.java' \
+        ':!compatibility/src/test/spring-boot' |
         sed -E 's#.*src/(test|main)/java/##; s#\.java$##; s#/#.#g' | sort -u
 }
 
