@@ -83,7 +83,9 @@ public final class Election {
      * @return the effects
      */
     public List<Effect> written(long sequence, long now) {
-        state.written(sequence, now);
+        if (state.written(sequence, now)) {
+            roles.voteWritten(now);
+        }
         if (state.ballots.termIsDurable()) {
             state.emitAll(state.fences.ask(state.term(), now));
         }

@@ -106,17 +106,12 @@ final class ElectionState {
         emit(ballots.change(next, now));
     }
 
-    /**
-     * Releases the replies that waited for this write. If it holds a vote for another node, the election timer
-     * restarts, because that node could not count the vote any earlier.
-     */
-    void written(long sequence, long now) {
+    /** Releases the replies that waited for this write, and returns whether it completes a vote for another node. */
+    boolean written(long sequence, long now) {
         boolean before = ballots.settled();
-        emitAll(ballots.written(sequence));
+        emitAll(ballots.written(sequence, now));
         Peer chosen = ballots.current().votedFor();
-        if (!before && ballots.settled() && chosen != null && !chosen.equals(self)) {
-            timer.restart(now);
-        }
+        return !before && ballots.settled() && chosen != null && !chosen.equals(self);
     }
 
     /** Requests a fence at the current term from Log, as soon as that term is durable. */

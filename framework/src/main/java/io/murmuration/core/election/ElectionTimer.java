@@ -30,10 +30,10 @@ final class ElectionTimer {
         deadline = now + timeout + random.nextLong(timeout);
     }
 
-    /** Restarts with the same timeout. */
-    void restart(long now) {
-        deadline += now - startedAt;
-        startedAt = now;
+    /** Restarts with the same timeout, at a time that may be in the future. */
+    void restart(long at) {
+        deadline += at - startedAt;
+        startedAt = at;
     }
 
     /** Restarts at a time that may be in the past, with {@code extra} added to the random timeout. */

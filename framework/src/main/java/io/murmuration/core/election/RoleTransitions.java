@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * higher term is adopted before the role is considered. Not thread-safe.
  */
 final class RoleTransitions {
+    /** Another voter's two writes may each have queued behind one that this node did not wait for. */
+    private static final int WRITES_OF_SLOWER_VOTERS = 2;
+
     private final ElectionState state;
     private final LeaderTracker leaderTracker;
     private final VoteHandler voteHandler;
@@ -69,6 +72,16 @@ final class RoleTransitions {
         changeMembers(members, mayStand, now);
         state.fences.answered(term, attempt).ifPresent(purpose -> decide(purpose, attempt, last, now));
         leaderTracker.fenceMoved(now);
+    }
+
+    /**
+     * This node's vote for another is durable. Its wait for the outcome begins when slower voters have had time for
+     * theirs. Otherwise, with slow disks, it would campaign just before the candidate wins, and depose it.
+     */
+    void voteWritten(long now) {
+        long othersWritten = now + WRITES_OF_SLOWER_VOTERS * state.ballots.writeNanos();
+        state.timer.restart(othersWritten);
+        leaderTracker.leaderDown().voted(othersWritten);
     }
 
     void leaderHeard(long term, String leader, long now) {

@@ -32,6 +32,8 @@ final class TermAndVote {
     private long submitted;
     private long durable;
     private long termSequence;
+    private long lastWriteNanos;
+    private long previousWriteNanos;
 
     TermAndVote(Ballot recovered) {
         this.current = recovered;
@@ -55,6 +57,13 @@ final class TermAndVote {
         return pending.isEmpty();
     }
 
+    /**
+     * The duration of the faster of the last two writes, because the disk may have stalled once; 0 before the second.
+     */
+    long writeNanos() {
+        return Math.min(lastWriteNanos, previousWriteNanos);
+    }
+
     /** Changes the term and vote in memory, and returns the effect that persists them. */
     Effect change(Ballot next, long now) {
         boolean raised = next.term() > current.term();
@@ -73,13 +82,16 @@ final class TermAndVote {
     }
 
     /** Marks this write and all earlier ones durable, and returns the effects that waited for them. */
-    List<Effect> written(long sequence) {
+    List<Effect> written(long sequence, long now) {
         if (sequence > submitted) {
             throw new InvariantViolation("The Store reports that write " + sequence + " is durable, but only "
                     + submitted + " were submitted.");
         }
         durable = Math.max(durable, sequence);
-        pending.removeIf(write -> write.sequence() <= durable);
+        while (!pending.isEmpty() && pending.get(0).sequence() <= durable) {
+            previousWriteNanos = lastWriteNanos;
+            lastWriteNanos = now - pending.remove(0).since();
+        }
         List<Effect> released = new ArrayList<>();
         for (Iterator<Held> each = held.iterator(); each.hasNext(); ) {
             Held next = each.next();

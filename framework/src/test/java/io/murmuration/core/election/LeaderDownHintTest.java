@@ -6,6 +6,7 @@ import static io.murmuration.core.election.Rig.N3;
 import static io.murmuration.core.election.Rig.N4;
 import static io.murmuration.core.election.Rig.T;
 import static io.murmuration.core.election.Rig.THREE;
+import static io.murmuration.core.election.Rig.one;
 import static io.murmuration.core.election.Rig.only;
 import static io.murmuration.core.election.Rig.said;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -106,6 +107,28 @@ final class LeaderDownHintTest {
 
         assertThat(again).isEmpty();
         assertThat(rig.now - agreed).isEqualTo(VOTES.toNanos());
+        assertThat(said(effects)).contains(new PreVote(5, END));
+    }
+
+    @Test
+    void repeatedHintLetsSlowerVotersFinish() {
+        Rig rig = Rig.following(SECOND, 3, END);
+        gone(rig, "n2");
+        List<Effect> term = rig.receives(N0, new RequestVote(4, END, false));
+        rig.passes(Rig.T);
+        List<Effect> fence =
+                rig.election.written(one(Effect.Persist.class, term).sequence(), rig.now);
+        List<Effect> vote = rig.answers(one(Effect.Fence.class, fence));
+        rig.passes(Rig.T);
+        rig.settle(vote);
+        long written = rig.now;
+
+        List<Effect> again = gone(rig, "n2");
+        List<Effect> effects = rig.settle(rig.timerFires());
+
+        assertThat(again).isEmpty();
+        assertThat(rig.now - written)
+                .isEqualTo(Rig.T.multipliedBy(2).plus(VOTES).toNanos());
         assertThat(said(effects)).contains(new PreVote(5, END));
     }
 

@@ -58,6 +58,32 @@ final class VotingTest {
         assertThat(rig.election.wakeAt() - rig.now).isBetween(Rig.T.toNanos(), 2 * Rig.T.toNanos());
     }
 
+    /** Otherwise it would campaign while a slower voter still writes, and depose the candidate that it has elected. */
+    @Test
+    void voterWithASlowDiskWaitsForSlowerVoters() {
+        Duration write = Rig.T.multipliedBy(3);
+
+        assertThat(timeoutAfterVoting(write, write)).isBetween(Rig.T.multipliedBy(7), Rig.T.multipliedBy(8));
+    }
+
+    @Test
+    void oneStalledWriteDoesNotDelayTheVotersNextCampaign() {
+        Duration stalled = Rig.T.multipliedBy(3);
+
+        assertThat(List.of(timeoutAfterVoting(stalled, Duration.ZERO), timeoutAfterVoting(Duration.ZERO, stalled)))
+                .allSatisfy(timeout -> assertThat(timeout).isBetween(Rig.T, Rig.T.multipliedBy(2)));
+    }
+
+    private static Duration timeoutAfterVoting(Duration termWrite, Duration voteWrite) {
+        Rig rig = Rig.of(THREE, new Ballot(3, null), END);
+        rig.receives(N2, new RequestVote(4, END, false));
+        rig.passes(termWrite);
+        rig.answers(one(Effect.Fence.class, rig.election.written(1, rig.now)));
+        rig.passes(voteWrite);
+        rig.election.written(2, rig.now);
+        return Duration.ofNanos(rig.election.wakeAt() - rig.now);
+    }
+
     /** Otherwise the candidate would move to the next term before it learns that it has won this one. */
     @Test
     void preVoteReplyWaitsForTheVoteThatIsBeingPersisted() {

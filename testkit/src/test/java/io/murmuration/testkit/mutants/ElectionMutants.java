@@ -44,6 +44,18 @@ final class ElectionMutants {
                 Mutant.of("recovered term and vote ignored", "figure 2", "a restarted node begins at term 0")
                         .patch(STATE, "new TermAndVote(recovered);", "new TermAndVote(Ballot.NONE);")
                         .caughtBy("TERM_NEVER_FALLS", "ONE_VOTE", "ELECTION_SAFETY"),
+                Mutant.of(
+                                "voter does not wait for slower voters",
+                                "late votes",
+                                "with slow disks, a voter deposes the candidate that it has elected")
+                        .patch(ROLES, "state.timer.restart(othersWritten);", "state.timer.restart(now);")
+                        .caughtByUnitTest(TESTS + "VotingTest#voterWithASlowDiskWaitsForSlowerVoters"),
+                Mutant.of(
+                                "hint makes a voter ignore slower voters",
+                                "late votes",
+                                "after the leader's death, a voter deposes the candidate that it has elected")
+                        .patch(ROLES, "leaderTracker.leaderDown().voted(othersWritten);", "")
+                        .caughtByUnitTest(TESTS + "LeaderDownHintTest#repeatedHintLetsSlowerVotersFinish"),
                 Mutant.of("forgotten vote", "§5.2", "a node votes for two candidates in one term")
                         .patch(
                                 "core/election/VoteRule.java",

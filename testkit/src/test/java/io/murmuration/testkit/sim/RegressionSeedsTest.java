@@ -42,6 +42,15 @@ final class RegressionSeedsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(longs = {498, 697, 1623})
+    void votersOnSlowDisksDoNotDeposeTheLeaderThatTheyElect(long seed) {
+        assertThat(BuiltInMachine.REGISTERS
+                        .run(seed, cluster -> cluster.syncDelay(Duration.ofMillis(400)))
+                        .answered())
+                .isPositive();
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = 940016488)
     void aRemovedNodeFindsTheLeaderAfterAllMembersThatItKnewHaveLeft(long seed) {
         recovers(CLUSTER.seed(seed));
