@@ -7,8 +7,10 @@ import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -140,25 +142,47 @@ final class SnapshotIT {
     @Test
     void allNodesRecoverFromTheirOwnSnapshotsAfterAllWereKilled() throws Exception {
         cluster.run(() -> {
-            JvmNode leader = nodes.leader(nodes.all());
-            // A node that another test left lagging would rightly download a snapshot.
-            nodes.others(leader).forEach(node -> awaitCaughtUp(node, leader));
             nodes.all().forEach(node -> load(node, "all"));
-            awaitNewSnapshot(leader);
-            List<String> sums = sums();
-            // So would one that is behind the leader's newest snapshot when it is killed, as happens under full load.
-            loads.forEach(load -> load.slow(true));
-            nodes.others(leader).forEach(node -> awaitCaughtUp(node, leader));
+            nodes.all().forEach(SnapshotIT::awaitNewSnapshot);
+            String sum = TallyNodes.answer(nodes.get(1), "sum");
+            Map<JvmNode, Long> snapshots = new HashMap<>();
+            nodes.all().forEach(node -> snapshots.put(node, TallyNodes.status(node, "snapshot")));
 
             nodes.all().forEach(JvmNode::kill);
             loads.forEach(load -> load.stop(LONG));
+
+            Map<JvmNode, Long> recovered = new HashMap<>();
+            nodes.all().forEach(node -> recovered.put(node, recoverAlone(node, snapshots.get(node), sum)));
             nodes.start();
             end();
 
-            assertThat(sums()).isEqualTo(sums);
-            assertThat(nodes.all()).allMatch(node -> TallyNodes.status(node, "snapshot") > 0);
-            assertThat(nodes.all()).noneMatch(node -> node.printed().contains(PULLS));
+            assertThat(sums()).containsOnly(sum);
+            // No tail is kept, so a node that was killed a few entries before the others may need their next snapshot.
+            recovered.forEach((node, applied) -> assertThat(downloads(node))
+                    .as("the snapshots that %s downloaded after it had recovered up to %d", node.name(), applied)
+                    .allMatch(index -> index > applied));
         });
+    }
+
+    /** Runs a node while no other can give it a snapshot, and returns the index that it has recovered. */
+    private static long recoverAlone(JvmNode node, long snapshot, String sum) {
+        node.start();
+        await().atMost(LONG).until(() -> !node.ask("local").join().startsWith("!"));
+        await().atMost(LONG).until(() -> TallyNodes.status(node, "applied") >= snapshot);
+        assertThat(TallyNodes.status(node, "snapshot")).as(node.name()).isGreaterThanOrEqualTo(snapshot);
+        assertThat(TallyNodes.answer(node, "sum")).as(node.name()).isEqualTo(sum);
+        long applied = TallyNodes.status(node, "applied");
+        node.kill();
+        return applied;
+    }
+
+    /** The indices of the snapshots that a node has begun to download in its current run. */
+    private static List<Long> downloads(JvmNode node) {
+        return Pattern.compile(PULLS + " from=\\S+ index=(\\d+)")
+                .matcher(node.printed())
+                .results()
+                .map(found -> Long.valueOf(found.group(1)))
+                .toList();
     }
 
     /** A JVM answers heartbeats late in its first second of load, which matters once only one follower is left. */
