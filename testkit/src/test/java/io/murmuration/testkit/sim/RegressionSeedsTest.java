@@ -76,6 +76,13 @@ final class RegressionSeedsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(longs = 5014263)
+    void aReplicaStartsFromASnapshotThatIsCorruptedAfterItWasRead(long seed) {
+        assertThat(BuiltInMachine.MIXED.run(seed, cluster -> cluster).answered())
+                .isPositive();
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = 306762)
     void aStopThatBeganDuringTheFaultsEndsBeforeTheLastCalls(long seed) {
         assertThat(BuiltInMachine.MIXED.run(seed, cluster -> cluster).answered())

@@ -26,6 +26,9 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
     private @Nullable ReplicaId replica;
     private @Nullable StartingPoint point;
     private @Nullable Image<?> newest;
+    /** The stored form of {@link #newest}, which the disk may lose before the actors start. */
+    private @Nullable Blocks newestBytes;
+
     private @Nullable SimTables tables;
     private @Nullable SimReplicaActors actors;
 
@@ -105,6 +108,9 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
             point = StartingPoint.withoutState(journal);
         }
         newest = point.state() == StartingPoint.State.SNAPSHOT ? snapshot : null;
+        newestBytes = newest == null
+                ? null
+                : node.disk().snapshots().get(newest.last().index());
         lifecycle.startFrom(point);
     }
 
@@ -118,7 +124,8 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
     @Override
     public void startActors() {
         ReplicaId id = Objects.requireNonNull(replica);
-        actors = new SimReplicaActors(node, id, Objects.requireNonNull(point), newest, tables, random.split());
+        actors = new SimReplicaActors(
+                node, id, Objects.requireNonNull(point), newest, newestBytes, tables, random.split());
         node.admitted();
         node.environment().observer().inForce(node, actors.log().members().inForce());
         node.host().registers(node);

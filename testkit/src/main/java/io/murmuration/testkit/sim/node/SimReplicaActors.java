@@ -60,6 +60,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
             ReplicaId replica,
             StartingPoint point,
             @Nullable Image<?> newest,
+            @Nullable Blocks newestBytes,
             @Nullable SimTables tables,
             SimRandom random) {
         this.node = node;
@@ -87,7 +88,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 ? tables.settings()
                 : new SnapshotSettings(
                         environment.limits().chunkBytes(), group.electionTimeout(), NodeLimits.SNAPSHOT_BYTES_MAX);
-        Held held = newest == null ? null : held(replica, newest.last(), settings);
+        Held held = newest == null ? null : held(replica, newest.last(), Objects.requireNonNull(newestBytes), settings);
         Snapshots core = new Snapshots(replica.self(), settings, held);
         this.snapshots = tables == null
                 ? new SimSnapshots(node, replica, core, journal.founded())
@@ -174,8 +175,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                         environment.machine(node).options().version()));
     }
 
-    private Held held(ReplicaId replica, EntryId last, SnapshotSettings settings) {
-        Blocks bytes = Objects.requireNonNull(node.disk().snapshots().get(last.index()));
+    private static Held held(ReplicaId replica, EntryId last, Blocks bytes, SnapshotSettings settings) {
         return new Held(
                 new SnapshotId(replica.self(), last.index(), bytes.checksum()), last, settings.transferBytes(bytes));
     }
