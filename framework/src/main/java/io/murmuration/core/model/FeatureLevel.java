@@ -27,8 +27,11 @@ public final class FeatureLevel {
      */
     public static final int PENDING_WORK = 5;
 
+    /** Replicas store digests of what they have applied, and check every replay against them. */
+    public static final int CHECKED_REPLAY = 6;
+
     /** The highest level that this build supports. */
-    public static final int LATEST = PENDING_WORK;
+    public static final int LATEST = CHECKED_REPLAY;
 
     private FeatureLevel() {}
 }
