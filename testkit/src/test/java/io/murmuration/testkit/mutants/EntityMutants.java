@@ -118,6 +118,10 @@ final class EntityMutants {
 
     static List<Mutant> resources() {
         return List.of(
+                Mutant.of("changes unwritten behind a download", "entities", "they outgrow their memory budget")
+                        .patch("core/snapshot/Snapshots.java", "&& settings.table() != SnapshotSettings.Table.DISK", "")
+                        .caughtByUnitTest("io.murmuration.core.snapshot.StreamedDownloadTest"
+                                + "#aMachineBehindAnUnneededDownloadStillWritesItsChangesButSavesNoSnapshot"),
                 Mutant.of("folding ignores a full table", SOURCE, "the unwritten changes exhaust the heap")
                         .patch(MACHINE, "waitsForCopy() || waitsForTable();", "waitsForCopy();")
                         .withEntities("SLOW_DISK")

@@ -26,6 +26,8 @@ final class Mutants {
         all.addAll(StallMutants.resigning());
         all.addAll(StallMutants.leading());
         all.addAll(StallMutants.leases());
+        all.addAll(SlowDiskMutants.leading());
+        all.addAll(SimulatorMutants.falseAlarms());
         all.addAll(PrefixMutants.dropping());
         all.addAll(PrefixMutants.installing());
         all.addAll(PrefixMutants.recovery());
@@ -59,6 +61,7 @@ final class Mutants {
         all.addAll(PendingWorkMutants.redeployment());
         all.addAll(PendingWorkMutants.handlersAndOperators());
         all.addAll(PlacementMutants.moving());
+        all.addAll(PlacementMutants.secondProcess());
         all.addAll(ShardMutants.histories());
         all.addAll(ShardMutants.guards());
         all.addAll(ShardMutants.sentCommands());

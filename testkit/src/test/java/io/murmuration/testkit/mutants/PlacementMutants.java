@@ -28,4 +28,22 @@ final class PlacementMutants {
                         .caughtByUnitTest("io.murmuration.core.client.ContactLookupTest"
                                 + "#takesOnlyHintsFromAReplicaThatIsNotAVoter"));
     }
+
+    static List<Mutant> secondProcess() {
+        return List.of(
+                Mutant.of("second process keeps its empty replica", "placement", "it is added in place of the first")
+                        .patch(
+                                "sharding/node/ServiceNode.java",
+                                "replicas.stopIfEmpty(PlacementMap.PLACEMENT)",
+                                "CompletableFuture.completedFuture(false)")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.shards.SecondProcessTest"
+                                + "#isNotAddedToThePlacementGroupWhileTheFirstIsBrieflyDown"),
+                Mutant.of(
+                                "second process restarts its empty replica",
+                                "placement",
+                                "each round offers it to the group again")
+                        .patch("sharding/node/ServiceNode.java", "resumed || namesake.problem() != null", "resumed")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.shards.SecondProcessTest"
+                                + "#doesNotStartItsPlacementReplicaAgainInEachRound"));
+    }
 }

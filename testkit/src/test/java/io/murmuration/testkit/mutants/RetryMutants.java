@@ -11,6 +11,13 @@ final class RetryMutants {
     static List<Mutant> retries() {
         return List.of(
                 Mutant.of(
+                                "refusal without an address dropped",
+                                "sessions",
+                                "the Gateway of a forgotten session retries forever")
+                        .patch("actor/driver/LogDriver.java", "core.unaddressed(m.session(), m.outcome())", "List.of()")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.scenario.SimulatedReplicaTest"
+                                + "#refusalOfAForgottenSessionReachesTheGateway"),
+                Mutant.of(
                                 "retried in a new session after several copies",
                                 "thesis 6.3",
                                 "a command whose first outcome was lost is applied twice")

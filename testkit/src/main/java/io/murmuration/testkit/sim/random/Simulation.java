@@ -36,7 +36,7 @@ public final class Simulation {
     /** The time allowed for each recovery step after the last fault, in election timeouts. */
     static final int RECOVERY = 20;
 
-    /** Chosen so that the regression seeds and those in the guide compare no states, which would change their runs. */
+    /** Chosen so that the seeds in the guide compare no states, which would change their runs. */
     private static final long COMPARISONS_SALT = 273;
 
     private final FaultProfile profile;
