@@ -55,6 +55,7 @@ import org.slf4j.LoggerFactory;
  *
  * @since 0.2.0
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public class GroupCodec implements Codec {
     /**
      * The manifest suffix of a command in the tagged encoding. A leader on an older build rejects it as an unknown

@@ -32,6 +32,7 @@ import org.apache.pekko.serialization.Serializer;
  * state. Each type is stored with a description of where it was found, for error messages. Mutable while the group
  * starts.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class GroupTypes {
     /** Abstract types of the JDK whose encoded form determines their class. */
     private static final Set<Class<?>> ABSTRACT_VALUES =

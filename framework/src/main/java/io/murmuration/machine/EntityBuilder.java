@@ -15,6 +15,7 @@ import java.util.function.Function;
  * @param <E> the type of an entity
  * @since 0.3.0
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityBuilder<E> {
     private final E initial;
     private final Class<?> commands;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** Applies the fold of one entity to the table. Replay depends on all of this, including the texts and timer keys. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 record EntityFold<E, C, R>(Fold<E, C, R> fold) implements Fold<Entities<E>, C, R> {
     private static final String KEY_RULE = " must have 1 to " + Keys.LENGTH_MAX + " characters of valid Unicode.";
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the type of the state, an immutable value
  * @since 0.1.0
  */
-@SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency
+@SuppressWarnings({"InlineMeSuggester", "deprecation"}) // @InlineMe would add a dependency; EntityState is internal
 public final class StateMachine<S> {
     private final S initial;
     private final Map<Class<?>, Fold<S, Object, Object>> folds;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A replica's table encodes each entity with the group's codec. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 class EntityEncodingTest {
     private static final Meta META = new Meta(1, 1, Instant.EPOCH, Duration.ZERO);
 

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the type of one shard's state
  * @since 0.2.0
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class ShardedGroup<S> {
     /** The highest number of shards. */
     public static final int SHARDS_MAX = 10_000;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1.0
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Incomparable {
     private Incomparable() {}
 

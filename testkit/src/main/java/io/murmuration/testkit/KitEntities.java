@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 
 /** What the test kits do differently for a machine of {@link Entities}. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class KitEntities {
     private KitEntities() {}
 

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * The production {@link Machine} and its leader's dry runs, without a log or a clock. Each entry is committed at once,
  * at the index and time that the test has chosen. Lives for one replay, and is not thread-safe.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class KitReplica<S> {
     static final long SESSION = 1;
     static final Members MEMBERS = Members.NONE.withFeatureLevel(FeatureLevel.LATEST);

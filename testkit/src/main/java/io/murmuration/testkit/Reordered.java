@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.1.0
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Reordered {
     /** The JDK uses one class for small instances and another for the rest. */
     private static final Set<Class<?>> IMMUTABLE_MAPS =

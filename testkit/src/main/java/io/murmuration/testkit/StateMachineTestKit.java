@@ -67,6 +67,7 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the type of the state
  * @since 0.1.0
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class StateMachineTestKit<S> {
     /** The initial time of the leader's clock. The value is arbitrary. */
     public static final Instant START = Instant.parse("2020-01-01T00:00:00Z");

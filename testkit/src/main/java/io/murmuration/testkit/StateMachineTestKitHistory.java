@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Replays a test from the initial state several times, to detect anything that would make replicas diverge. The first
  * replay goes through the production core, which decides what is folded. The others repeat those folds. Used once.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class StateMachineTestKitHistory<S> {
     private final StateMachine<S> machine;
     private final @Nullable Codec codec;

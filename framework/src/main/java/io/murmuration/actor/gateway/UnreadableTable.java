@@ -8,6 +8,7 @@ import java.util.Objects;
 /**
  * What a read function gets in place of a table of entities, which may exceed the heap and changes below its reader.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 record UnreadableTable(String group, long size) implements EntityTable {
     /** Returns a state whose entities, if any, can be counted but not read. */
     @SuppressWarnings("unchecked") // only the table changes

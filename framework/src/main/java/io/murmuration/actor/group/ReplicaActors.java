@@ -53,6 +53,7 @@ import org.slf4j.Logger;
  * The actors of one run of a replica. It starts each when the {@link GroupDriver} gets that far: first the store, then
  * snapshots, then state machine, log and election. Used on the group actor's thread.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class ReplicaActors implements ReplicaLifecycle.Actors {
     private final GroupContext context;
     private final ReplicaLifecycle lifecycle;

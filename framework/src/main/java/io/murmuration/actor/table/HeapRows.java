@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Collects the rows of a snapshot for a table in the heap. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class HeapRows implements Consumer<Row> {
     private final List<KeyTree.Node<byte[]>> nodes = new ArrayList<>();
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * after that, so its rows and its sessions, timers and effects always belong to the same index. Either kind of replica
  * reads every form. Thread-safe; except for {@link #initial} and {@link #startImport}, the methods block.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class TableSnapshots implements AutoCloseable {
     /** Encodes and decodes the rest of a snapshot, as for any other machine. */
     public interface Heads {

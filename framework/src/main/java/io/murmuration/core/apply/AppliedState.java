@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the replicated state of a {@link Machine} and applies entries to it (§5.3, §8). At a given index, it is the
  * same on every node. The Machine decides which clients are answered, and when. Not thread-safe; on the hot path.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class AppliedState<S> {
     /** How long a timer waits for the backlog below feature level 5. Replay depends on it: never change it. */
     static final long POSTPONE_MILLIS = 5_000;

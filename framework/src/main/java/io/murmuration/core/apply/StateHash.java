@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It omits two things that may differ between healthy members: the outcome chain, which depends on the application's
  * version, and the contents of cached replies, which depend on hash order. {@link DivergenceDetector} compares replies.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class StateHash {
     private static final int HASH_BYTES = 16;
 

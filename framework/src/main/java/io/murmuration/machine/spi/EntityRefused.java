@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
  * command is rejected, a timer is set aside, and an effect whose result it is stays pending.
  *
  * @since 0.3.0
+ * @deprecated Internal, without a replacement. A fold rejects a command with {@code Applied.rejected}.
  */
+@Deprecated(since = "0.4.0")
 public final class EntityRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param table the entities
  * @param <E> the type of an entity
  * @since 0.3.0
+ * @deprecated Internal. Use {@link Entities}.
  */
+@Deprecated(since = "0.4.0")
 @SuppressWarnings("unchecked") // the table holds what the folds have returned
 public record EntityState<E>(EntitySchema<E> schema, EntityTable table) implements Entities<E> {
     private static final int PAGE_BYTES_MAX = 64 << 10;

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the type of the values
  * @since 0.3.0
+ * @deprecated Internal. Use a persistent sorted map, such as {@code TreePMap} of PCollections.
  */
+@Deprecated(since = "0.4.0")
 public final class KeyTree<V> {
     private final @Nullable Node<V> root;
 

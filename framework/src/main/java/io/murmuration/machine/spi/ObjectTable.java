@@ -7,6 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The table of a machine that runs as plain Java. A replica replaces it with one that encodes its entities. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 record ObjectTable(KeyTree<Object> tree, long size) implements EntityTable {
     static final EntityTable EMPTY = new ObjectTable(KeyTree.empty(), 0);
 

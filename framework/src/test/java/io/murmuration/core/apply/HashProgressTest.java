@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A comparison of a table that takes minutes to hash, on a manual clock. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 class HashProgressTest {
 
     private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();

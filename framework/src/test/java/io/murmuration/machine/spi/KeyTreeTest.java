@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 class KeyTreeTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})

@@ -21,6 +21,7 @@ import java.util.function.BiFunction;
  * The folds of a shard. The application's commands and queries pass through unchanged, and the commands that its folds
  * emit become envelopes. It uses no timer or effect key of its own. Replay depends on all of this.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class ShardMachine<S> {
     private final ShardedGroup<S> definition;
     private final StateMachine<S> application;

@@ -9,6 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the rows on disk with the changes in the heap laid over them. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class MergedCursor implements RowCursor {
     private final Iterator<KeyTree.Node<byte[]>> changes;
     private final RowCursor stored;

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * yet, deletions included. A dry run therefore needs no copy: its changes only extend its own tree. Written changes
  * stay in the tree as a cache, until it has used up its heap.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class RowTable implements EntityTable {
     /** What a change takes in the heap besides its key and value: a node and two array headers. */
     private static final int CHANGE_OVERHEAD_BYTES = 80;

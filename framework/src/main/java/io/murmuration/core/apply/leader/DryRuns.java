@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * another release, has acknowledged the command; and a follower whose fold does not throw would serve reads of a
  * command that is then rejected.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class DryRuns {
     /** Below feature level 5. No caller reads the reason, and a timer may be postponed many times. */
     private static final Reply.Aborted POSTPONED = new Reply.Aborted(Cause.BACKLOG_FULL, "");

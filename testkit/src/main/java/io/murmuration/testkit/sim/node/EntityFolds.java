@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Reports the folds of one run of a replica with plain states, which stay readable when its table moves on. It also
  * checks what only a machine of entities can get wrong. Not thread-safe.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class EntityFolds implements StateMachine.Observer {
     /** A fold or two may pass before a snapshot is running that the next ones wait for. */
     private static final int FOLDS_OVER_BUDGET_MAX = 3;

@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Checks queries and pages that a replica answers from its table, against the plain entities of the same state. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityReads {
     /** Plain entities have no size in bytes, so only a page of a small table is sure to end at the same key. */
     private static final int COMPARED_ENTITIES_MAX = 200;

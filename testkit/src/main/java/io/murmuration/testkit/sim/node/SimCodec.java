@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * nodes' reply caches can be compared. Each command gets its own. If there is a production codec, every value must
  * first survive a round trip through it.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class SimCodec implements Codec {
     private static final int SNAPSHOT_BYTES_MAX = 5_000;
     /** Most chunks of a snapshot of entities should hold rows. */

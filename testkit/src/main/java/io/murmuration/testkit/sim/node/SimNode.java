@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * only while the process of its {@link SimHost} runs. The production {@link ReplicaLifecycle} decides when the replica
  * starts and stops. Not thread-safe.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class SimNode {
     private final SimHost host;
     private final int place;

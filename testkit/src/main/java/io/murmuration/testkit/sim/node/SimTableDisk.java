@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Simulates the table directory of a replica: the checkpoints and restored files that survive a crash. The tables that
  * are open belong to a {@link SimTableFiles}. Not thread-safe.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class SimTableDisk {
     /** In election timeouts: longer than a replica waits for a transfer that the other node has abandoned. */
     public static final int RELEASE_TIMEOUTS = 150;

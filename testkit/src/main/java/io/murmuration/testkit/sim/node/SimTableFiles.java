@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link TableFiles} of one run of a simulated replica. An open table has only memory, so a crash loses all writes
  * that no checkpoint holds. Not thread-safe.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class SimTableFiles implements TableFiles {
     /** A read may return fewer bytes than asked for. */
     private static final int READ_BYTES_MAX = 333;

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Chooses where the processes of a run keep their entities, and how little memory they have for changes. It uses its
  * own random stream. Not thread-safe.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class TableProfile {
     /** While the faults last, this many other replicas share the heap for changes, so that folding often pauses. */
     private static final int NEIGHBOURS = 31;

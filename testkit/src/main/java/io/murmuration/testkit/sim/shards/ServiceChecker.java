@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the histories of the shards: while they grow, and against each other at the end. Not thread-safe. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class ServiceChecker implements SimObserver {
     private final ServiceSimulation simulation;
     private final ServiceRun run;

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Wraps a service so that each shard's state has its {@link History}, and each command of a caller or a fold a unique
  * id. The checks thereby do not depend on the identities that production code gives to sent commands.
  */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class TracedService {
     /** A shard's state. */
     record Traced(Object content, History history) implements StateWrapper<Object> {

@@ -38,6 +38,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Rules of a Machine whose table is on a simulated disk, which a group that keeps receiving entries would hide. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class TableOnDiskTest {
     private static final UUID ID = new UUID(1, 1);
 
