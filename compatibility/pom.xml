@@ -79,6 +79,22 @@
     </dependency>
     <dependency>
       <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-example-locks</artifactId>
+      <!-- Likewise. -->
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-example-wallets</artifactId>
+      <!-- Likewise. -->
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.murmuration</groupId>
       <artifactId>murmuration-benchmarks</artifactId>
       <!-- So that it is built first, and for the libraries that compile the releases' benchmarks. -->
       <version>${project.version}</version>
@@ -103,6 +119,31 @@
       <!-- So that it is deployed before these tests run. Spring runs only in projects of its own. -->
       <version>${project.version}</version>
       <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- To compile the releases' Spring Boot starter. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+      <version>${spring-boot-4.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

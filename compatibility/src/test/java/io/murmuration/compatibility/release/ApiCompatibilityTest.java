@@ -2,6 +2,7 @@ package io.murmuration.compatibility.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.http.HttpApi;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -16,13 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import javassist.ClassPool;
+import javassist.CtClass;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** A program written against a release's {@link PublicApi} still compiles and links. */
 @Tag("extended")
@@ -37,26 +40,43 @@ final class ApiCompatibilityTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void keepsTheApiBinaryAndSourceCompatible(Release release) throws Exception {
-        PublicApi api = PublicApi.of(release);
-
-        List<JApiClass> gated = compare(release.jar(), CURRENT).stream()
-                .filter(type -> api.covers(type.getFullyQualifiedName()))
-                .toList();
+        List<JApiClass> gated = gated(release, CURRENT);
 
         assertThat(gated).map(JApiClass::getFullyQualifiedName).contains("io.murmuration.machine.StateMachine$Builder");
         assertThat(incompatibilities(gated)).isEmpty();
     }
 
     /** Configuration names some classes that are not public, and japicmp ignores those. */
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void keepsEveryListedClass(Release release) throws Exception {
+        ClassPool current = currentClasses();
+
         assertThat(PublicApi.of(release).listed())
                 .contains("io.murmuration.actor.WireSerializer")
-                .allSatisfy(name -> Class.forName(name, false, getClass().getClassLoader()));
+                .allMatch(name -> current.find(name) != null);
+    }
+
+    @OnEarlierReleases
+    void keepsTheApiOfEarlierReleases(Release release) throws Exception {
+        keepsTheApiBinaryAndSourceCompatible(release);
+        keepsEveryListedClass(release);
+    }
+
+    @Test
+    void reportsAChangedSignatureOfTheHttpApi(@TempDir Path directory) throws Exception {
+        Path classes = directory.resolve("classes");
+        CtClass server = currentClasses().get("io.murmuration.http.HttpServer");
+        server.getDeclaredMethod("uri").getMethodInfo().setDescriptor("()Ljava/net/URL;");
+        Path http = CURRENT.get(CurrentBuild.modules().indexOf(Release.locationOf(HttpApi.class)));
+        Zip.extract(http, classes);
+        server.writeFile(classes.toString());
+        List<Path> changed = new ArrayList<>(CURRENT);
+        changed.set(changed.indexOf(http), jar(classes, directory.resolve("changed.jar")));
+
+        assertThat(incompatibilities(gated(Release.NEWEST, changed)))
+                .contains("io.murmuration.http.HttpServer", "uri()");
     }
 
     @ParameterizedTest
@@ -80,6 +100,21 @@ final class ApiCompatibilityTest {
         String report = incompatibilities(compare(old, List.of(changed)));
 
         assertThat(report.isEmpty()).as(report).isEqualTo(compatible);
+    }
+
+    private static ClassPool currentClasses() throws Exception {
+        ClassPool pool = new ClassPool();
+        for (Path jar : CURRENT) {
+            pool.appendClassPath(jar.toString());
+        }
+        return pool;
+    }
+
+    private static List<JApiClass> gated(Release release, List<Path> current) throws Exception {
+        PublicApi api = PublicApi.of(release);
+        return compare(release.jar(), current).stream()
+                .filter(type -> api.covers(type.getFullyQualifiedName()))
+                .toList();
     }
 
     private static List<JApiClass> compare(Path old, List<Path> current) {

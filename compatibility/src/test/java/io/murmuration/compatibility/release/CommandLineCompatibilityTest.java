@@ -15,8 +15,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -27,8 +25,7 @@ final class CommandLineCompatibilityTest {
     private static final Pattern NODE_OPTION = Pattern.compile("\"(--[a-z-]+)\"(, )?");
     private static final Pattern CASE_LABEL = Pattern.compile("(?m)^\\s+([\\w=*|-]+)\\)");
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void keepsCommandsOptionsAndTheirArity(Release release) throws Exception {
         CommandSyntax released = CommandSyntax.of(release.sources(), release.modules(), List.of(release.jar()));
         CommandSyntax current = CommandSyntax.of(Release.CHECKOUT, release.modules(), CurrentBuild.modules());
@@ -54,8 +51,7 @@ final class CommandLineCompatibilityTest {
                 .containsExactly("tool --a has become required");
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void keepsTheOptionsOfANode(Release release) throws Exception {
         String source = Files.readString(
                 release.sources().resolve("cluster-bootstrap/src/main/java/io/murmuration/bootstrap/NodeConfig.java"));
@@ -71,14 +67,20 @@ final class CommandLineCompatibilityTest {
                 .noneMatch(CommandLineCompatibilityTest::nodeAccepts);
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void keepsTheLaunchersAndTheArgumentsThatTheyHandle(Release release) throws Exception {
         List<String> released = launchers(release.sources(), release.modules());
 
         assertThat(released)
                 .contains("examples/bank/bank", "cluster-bootstrap/murmuration --class-path", "benchmarks/run journal");
         assertThat(launchers(Release.CHECKOUT, release.modules())).containsAll(released);
+    }
+
+    @OnEarlierReleases
+    void keepsTheCommandLinesOfEarlierReleases(Release release) throws Exception {
+        keepsCommandsOptionsAndTheirArity(release);
+        keepsTheOptionsOfANode(release);
+        keepsTheLaunchersAndTheArgumentsThatTheyHandle(release);
     }
 
     /** Whether a node reads past these arguments, and so refuses the one that follows them. */

@@ -20,8 +20,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each key that a release defines, reads or documents is still a setting. */
 @Tag("extended")
@@ -32,12 +30,13 @@ final class ConfigCompatibilityTest {
     private static final Pattern NO_KEY = Pattern.compile("murmuration\\.("
             + "addresses\\.\\w+" // the user's node names
             + "|datadir" // an example of a misspelled key
-            + "|asks|ask\\.duration|pending\\.timers" // metrics
+            + "|asks|ask\\.duration|pending\\.timers|certificate\\.(expiring|remaining)" // metrics
+            + "|call|http\\.request" // observations
+            + "|build" // a resource bundle
             + "|repository" // a Maven property of the starter
             + "|verify)"); // a manifest
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void keepsTheKeysThatHaveDefaults(Release release) throws Exception {
         List<String> keys = keys(List.of(), defaults(release).root());
 
@@ -45,8 +44,7 @@ final class ConfigCompatibilityTest {
         assertThat(missing(keys)).as("released keys that are missing").isEmpty();
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void keepsTheKeysThatCodeAndDocsName(Release release) throws Exception {
         Set<String> keys = named(release.sources());
 
@@ -54,14 +52,20 @@ final class ConfigCompatibilityTest {
         assertThat(missing(keys)).as("released keys that are missing").isEmpty();
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void acceptsTheDefaultsOfTheRelease(Release release) throws Exception {
         Config config = ConfigFactory.parseString("murmuration { node = n1, members = [n1] }")
                 .withFallback(defaults(release))
                 .withFallback(ConfigFactory.defaultReference());
 
         assertThat(GroupSettings.from(config).initialMembers()).containsExactly("n1");
+    }
+
+    @OnEarlierReleases
+    void keepsTheKeysOfEarlierReleases(Release release) throws Exception {
+        keepsTheKeysThatHaveDefaults(release);
+        keepsTheKeysThatCodeAndDocsName(release);
+        acceptsTheDefaultsOfTheRelease(release);
     }
 
     @Test

@@ -20,14 +20,18 @@ final class CurrentBuild {
                 modules.add(Path.of(entry));
             }
         }
-        // These are not on the class path, but have the same build directory as this module.
+        // The other modules have the same build directory as this one, which compiles the starter.
         Path classes = Release.CHECKOUT.resolve("compatibility").relativize(tests.resolveSibling("classes"));
-        modules.add(Release.CHECKOUT.resolve("examples/inventory").resolve(classes));
-        modules.add(Release.CHECKOUT.resolve("benchmarks").resolve(classes));
+        for (String name : Release.NEWEST.modules()) {
+            Path module = Release.CHECKOUT.resolve(name);
+            if (!name.equals("examples/starter") && modules.stream().noneMatch(entry -> entry.startsWith(module))) {
+                modules.add(module.resolve(classes));
+            }
+        }
         return modules;
     }
 
-    /** The counterpart of {@link Release#classPath}. It includes the inventory's {@code application.conf}. */
+    /** The counterpart of {@link Release#classPath}. It includes each example's {@code application.conf}. */
     static String classPath() throws Exception {
         return Stream.of(List.of(Release.locationOf(CurrentBuild.class)), modules(), Release.libraries())
                 .flatMap(List::stream)

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,22 +23,21 @@ import javassist.CtMember;
 import javassist.Modifier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The lists of {@link PublicApi} omit nothing that a release's packages, signatures or configuration offer. */
 @Tag("extended")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class PublicApiTest {
-    private static final Pattern IN_API_PACKAGE = Pattern.compile("io\\.murmuration"
-            + "(\\.(machine(\\.spi)?|spi|bootstrap|tool|persistence"
-            + "|spring(\\.test)?|sharding|chaos|testkit(\\.(history|jvm|sim))?))?\\.\\w+");
+    /** Any other package of a library counts as API, so a new one fails this test until it is listed or named here. */
+    private static final Pattern INTERNAL = Pattern.compile("io\\.murmuration\\.("
+            + "(actor|codec|core|pekko|rocksdb|http\\.json|spring\\.settings)" // with their subpackages
+            + "|(bootstrap|persistence|sharding|testkit\\.sim|tool)\\.[a-z]+" // only the subpackages
+            + ")\\..+");
 
     private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(io/murmuration/[\\w/$]+)");
     private static final Pattern TYPE_IN_CONFIG = Pattern.compile("\"(io\\.murmuration\\.[\\w.$]+)\"");
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void listsOnlyTypesOfTheRelease(Release release) throws Exception {
         Set<String> types = types(release).keySet();
 
@@ -46,22 +47,25 @@ final class PublicApiTest {
                 .allMatch(types::contains);
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void listsThePublicTypesOfTheApiPackages(Release release) throws Exception {
-        // Some benchmarks are in a library's package.
-        Path benchmarks = release.sources().resolve("benchmarks/src/main/java");
+        List<Path> libraries = new ArrayList<>();
+        for (String module : release.modules()) {
+            if (!module.startsWith("examples/") && !module.equals("benchmarks")) {
+                libraries.add(release.sources().resolve(module).resolve("src/main/java"));
+            }
+        }
         Stream<String> offered = types(release).values().stream()
                 .filter(type -> isVisible(type.getModifiers()))
                 .map(CtClass::getName)
-                .filter(IN_API_PACKAGE.asMatchPredicate())
-                .filter(name -> !Files.exists(benchmarks.resolve(name.replace('.', '/') + ".java")));
+                .filter(INTERNAL.asMatchPredicate().negate())
+                .filter(name -> libraries.stream()
+                        .anyMatch(root -> Files.exists(root.resolve(name.replace('.', '/') + ".java"))));
 
         assertListed(PublicApi.callable(release), offered.toList(), "io.murmuration.testkit.sim.SimulatedCluster");
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void listsTheTypesInTheSignaturesOfTheApi(Release release) throws Exception {
         PublicApi api = PublicApi.callable(release);
         Map<String, CtClass> types = types(release);
@@ -73,8 +77,7 @@ final class PublicApiTest {
         assertListed(api, offered.toList(), "io.murmuration.core.model.Codec");
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void listsTheClassesThatConfigurationNames(Release release) throws Exception {
         Set<String> named = new TreeSet<>();
         for (String module : release.modules()) {
@@ -85,6 +88,14 @@ final class PublicApiTest {
         }
 
         assertListed(PublicApi.of(release), named, "io.murmuration.persistence.JournalPlugin");
+    }
+
+    @OnEarlierReleases
+    void listsTheApiOfEarlierReleases(Release release) throws Exception {
+        listsOnlyTypesOfTheRelease(release);
+        listsThePublicTypesOfTheApiPackages(release);
+        listsTheTypesInTheSignaturesOfTheApi(release);
+        listsTheClassesThatConfigurationNames(release);
     }
 
     private static void assertListed(PublicApi api, Collection<String> offered, String known) {

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
@@ -23,13 +24,17 @@ import java.util.stream.Stream;
 /** The releases, compiled from the repository's history and cached in the build directory. */
 enum Release {
     V0_1_0,
-    V0_2_0;
+    V0_2_0,
+    V0_3_0;
+
+    static final Release NEWEST = values()[values().length - 1];
 
     /** The root of this checkout; tests run in the module's directory. */
     static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
 
     private static final String TABLE = "docs/operations/upgrades.md";
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+\\.\\d+\\.\\d+) \\| `(\\p{XDigit}{8,})` \\|");
+    private static final Pattern ROW =
+            Pattern.compile("(?m)^\\| (\\d+\\.\\d+\\.\\d+) \\| `(\\p{XDigit}{8,})` \\| (\\d+) \\|");
 
     /** Such as {@code 0.1.0}. */
     String version() {
@@ -37,20 +42,29 @@ enum Release {
     }
 
     String commit() {
-        return Objects.requireNonNull(commits().get(version()), () -> TABLE + " has no row for " + version());
+        return row().group(2);
     }
 
-    /** The directories of the libraries, and of the programs that have a command line. */
-    List<String> modules() {
-        return switch (this) {
-            case V0_1_0 ->
-                List.of("framework", "persistence", "cluster-bootstrap", "testkit", "examples/bank", "benchmarks");
-            case V0_2_0 ->
-                Stream.concat(
-                                V0_1_0.modules().stream(),
-                                Stream.of("sharding", "chaos", "examples/inventory", "examples/starter"))
-                        .toList();
-        };
+    boolean isAtLeast(Release other) {
+        return compareTo(other) >= 0;
+    }
+
+    /** The highest feature level. */
+    int featureLevel() {
+        return Integer.parseInt(row().group(3));
+    }
+
+    /** The directories of all modules with Java sources, except the benchmarks' adapters for other systems. */
+    List<String> modules() throws Exception {
+        Path root = sources();
+        try (Stream<Path> paths = Files.walk(root)) {
+            return paths.filter(path -> path.endsWith("src/main/java"))
+                    .map(path -> root.relativize(path.resolve("../../..").normalize()))
+                    .filter(module -> !module.startsWith("benchmarks/peers"))
+                    .map(module -> module.toString().replace(File.separatorChar, '/'))
+                    .sorted()
+                    .toList();
+        }
     }
 
     /** The lines of a file in {@code src/test/released-api/VERSION}, without comments and blank lines. */
@@ -88,6 +102,7 @@ enum Release {
         List<String> entries = new ArrayList<>(List.of(locationOf(Release.class).toString(), jar().toString()));
         for (String module : modules()) {
             Path resources = sources().resolve(module).resolve("src/main/resources");
+            entries.add(resources + "-filtered");
             // An example's application.conf would configure every program on this class path.
             if (!Files.exists(resources.resolve("application.conf"))) {
                 entries.add(resources.toString());
@@ -102,14 +117,26 @@ enum Release {
         return version();
     }
 
-    /** The commit of each version in the table of releases. */
-    static Map<String, String> commits() {
+    static List<Release> newest() {
+        return List.of(NEWEST);
+    }
+
+    static List<Release> earlier() {
+        return Stream.of(values()).filter(release -> release != NEWEST).toList();
+    }
+
+    private MatchResult row() {
+        return Objects.requireNonNull(rows().get(version()), () -> TABLE + " has no row for " + version());
+    }
+
+    /** The table of releases, by version. */
+    static Map<String, MatchResult> rows() {
         try {
-            Map<String, String> commits = new LinkedHashMap<>();
+            Map<String, MatchResult> rows = new LinkedHashMap<>();
             ROW.matcher(Files.readString(CHECKOUT.resolve(TABLE)))
                     .results()
-                    .forEach(row -> commits.put(row.group(1), row.group(2)));
-            return commits;
+                    .forEach(row -> rows.put(row.group(1), row));
+            return rows;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

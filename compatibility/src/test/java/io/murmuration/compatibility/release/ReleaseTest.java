@@ -14,7 +14,7 @@ final class ReleaseTest {
     @Test
     void hasAConstantForEachRowOfTheTableOfReleases() {
         assertThat(Stream.of(Release.values()).map(Release::version))
-                .containsExactlyElementsOf(Release.commits().keySet());
+                .containsExactlyElementsOf(Release.rows().keySet());
     }
 
     @Test

@@ -6,19 +6,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The archives of data that the releases wrote. Each release has one, which is never rewritten. */
 final class ReleasedData {
+    static final String EARLIER_WITH_SERVICES = "io.murmuration.compatibility.release.ReleasedData#earlierWithServices";
+
     /** The subdirectory that {@link ServicesWriter} fills. {@link FixtureWriter} fills the root. */
     private static final String SERVICES = "services";
 
     private ReleasedData() {}
 
-    /** The releases that have timers, effects, idempotency keys, sharded services and backups. */
-    static List<Release> withServices() {
-        return Stream.of(Release.values())
-                .filter(release -> release != Release.V0_1_0)
+    /** The earlier releases that have timers, effects, idempotency keys, sharded services and backups. */
+    static List<Release> earlierWithServices() {
+        return Release.earlier().stream()
+                .filter(release -> release.isAtLeast(Release.V0_2_0))
                 .toList();
     }
 
@@ -41,7 +42,7 @@ final class ReleasedData {
             if (!Files.exists(archive(release))) {
                 Path data = scratch.resolve(release.version());
                 run(release, FixtureWriter.class, data);
-                if (withServices().contains(release)) {
+                if (release.isAtLeast(Release.V0_2_0)) {
                     run(release, ServicesWriter.class, data.resolve(SERVICES));
                 }
                 Zip.create(data, archive(release));

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -34,24 +34,21 @@ final class ReleasedDataIT {
     }
 
     /** In a running group a node could recover from its peers what it cannot read; here it has only its own files. */
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void readsEveryRecordAndSnapshot(Release release) throws Exception {
         ReleasedData.extract(release, data);
 
         assertThat(readJournals(data)).contains("EntriesAppended", "PrefixDropped", "SnapshotInstalled");
     }
 
-    @ParameterizedTest
-    @MethodSource("io.murmuration.compatibility.release.ReleasedData#withServices")
+    @OnNewestRelease
     void readsEveryRecordAndSnapshotOfTheServices(Release release) throws Exception {
         assertThat(readJournals(ReleasedData.extractServices(release, data)))
                 .contains("CommitNoted", "LineageNoted", "Restored", "Erased")
                 .contains("Tick", "EffectCompleted", "RetentionSet", "Aborted");
     }
 
-    @ParameterizedTest
-    @EnumSource
+    @OnNewestRelease
     void recoversTheStateOfTheReleaseAndContinues(Release release) throws Exception {
         ReleasedData.extract(release, data);
         List<String> expected = Files.readAllLines(data.resolve(FixtureWriter.STATE));
@@ -73,6 +70,23 @@ final class ReleasedDataIT {
         } finally {
             nodes.stream().map(node -> node.node().stop()).toList().forEach(FixtureNode::join);
         }
+    }
+
+    @OnEarlierReleases
+    void readsTheFilesOfEarlierReleases(Release release) throws Exception {
+        readsEveryRecordAndSnapshot(release);
+    }
+
+    @ParameterizedTest
+    @MethodSource(ReleasedData.EARLIER_WITH_SERVICES)
+    @Tag("slow")
+    void readsTheServicesOfEarlierReleases(Release release) throws Exception {
+        readsEveryRecordAndSnapshotOfTheServices(release);
+    }
+
+    @OnEarlierReleases
+    void recoversTheStateOfEarlierReleases(Release release) throws Exception {
+        recoversTheStateOfTheReleaseAndContinues(release);
     }
 
     /** Returns the kinds of all records and log entries. */

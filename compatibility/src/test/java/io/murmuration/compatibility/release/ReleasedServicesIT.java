@@ -46,7 +46,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("extended")
 @Tag("parallel")
 final class ReleasedServicesIT {
-    private static final String RELEASES = "io.murmuration.compatibility.release.ReleasedData#withServices";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** The distinct deliveries of each letter, by its text. */
@@ -64,8 +63,7 @@ final class ReleasedServicesIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource(RELEASES)
+    @OnNewestRelease
     void finishesTheWorkInTheDataDirectories(Release release) throws Exception {
         Path data = ReleasedData.extractServices(release, directory);
         start(data);
@@ -92,8 +90,7 @@ final class ReleasedServicesIT {
         assertThat(join(bank.query(new ShardQuery.BalanceOf(TRANSFER.payee())))).hasValue(TRANSFER.cents());
     }
 
-    @ParameterizedTest
-    @MethodSource(RELEASES)
+    @OnNewestRelease
     void finishesTheWorkInTheBackups(Release release) throws Exception {
         Path backups = ReleasedData.extractServices(release, directory).resolve(ServicesWriter.BACKUPS);
         Path data = Files.createDirectory(directory.resolve("restored"));
@@ -117,6 +114,20 @@ final class ReleasedServicesIT {
         assertThat(awaitBalanced(service).nodes())
                 .extracting(Placement.Node::replicas)
                 .containsExactly(2, 2, 2);
+    }
+
+    @ParameterizedTest
+    @MethodSource(ReleasedData.EARLIER_WITH_SERVICES)
+    @Tag("slow")
+    void finishesTheWorkInTheDataDirectoriesOfEarlierReleases(Release release) throws Exception {
+        finishesTheWorkInTheDataDirectories(release);
+    }
+
+    @ParameterizedTest
+    @MethodSource(ReleasedData.EARLIER_WITH_SERVICES)
+    @Tag("slow")
+    void finishesTheWorkInTheBackupsOfEarlierReleases(Release release) throws Exception {
+        finishesTheWorkInTheBackups(release);
     }
 
     private void requireFinished(GroupClient client, Recording recorded) {

@@ -26,7 +26,7 @@ final class ServerProcess implements AutoCloseable {
         command.addAll(List.of("-Xmx512m", "-cp", classPath, main.getName()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-        // Hides the inventory's application.conf, also from the JVMs that this one starts.
+        // Hides the examples' application.conf, also from the JVMs that this one starts.
         Path noSettings = Files.createFile(directory.resolve("empty.conf"));
         builder.environment().put("JAVA_TOOL_OPTIONS", "\"-Dconfig.file=" + noSettings + "\"");
         builder.environment().put("MURMURATION_ADMIN_TOKEN", ADMIN_TOKEN);

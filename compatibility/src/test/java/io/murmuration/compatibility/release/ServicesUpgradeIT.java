@@ -56,8 +56,7 @@ final class ServicesUpgradeIT {
     /** Bounds the requests in flight, so that a slow machine gets less load. */
     private final Semaphore room = new Semaphore(IN_FLIGHT_MAX);
 
-    @ParameterizedTest
-    @MethodSource("io.murmuration.compatibility.release.ReleasedData#withServices")
+    @OnNewestRelease
     void appliesEverythingExactlyOnce(Release release) throws Exception {
         String old = release.classPath();
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
@@ -104,6 +103,13 @@ final class ServicesUpgradeIT {
         } finally {
             load.shutdownNow();
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource(ReleasedData.EARLIER_WITH_SERVICES)
+    @Tag("slow")
+    void upgradesEarlierReleases(Release release) throws Exception {
+        appliesEverythingExactlyOnce(release);
     }
 
     private static List<JvmNode> nodes(JvmCluster cluster, String classPath) throws IOException {
