@@ -136,7 +136,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          */
         UNREADABLE_VALUES,
         /**
-         * Timers wait for an operator, because a leader could not read their commands.
+         * Timers wait for an operator, because a leader could not read or apply their commands.
          *
          * @since 0.3.0
          */

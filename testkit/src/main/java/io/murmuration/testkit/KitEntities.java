@@ -1,15 +1,17 @@
 package io.murmuration.testkit;
 
+import io.murmuration.core.apply.SentCommands;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Fold;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.shard.ShardMachine;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -37,19 +39,25 @@ final class KitEntities {
         return new UUID(1, shard);
     }
 
+    /** The commands that a service's folds send, with the size that they have between real shards. */
+    static SentCommands sentBy(ShardedGroup<?> service) {
+        List<Class<?>> types = service.sentCommands();
+        return new SentCommands(
+                effect -> types.stream().anyMatch(type -> type.isInstance(effect))
+                        ? SentCommands.largestAttempt(ShardMachine.enveloped(service, effect))
+                        : null,
+                SentCommands.BYTES_MAX);
+    }
+
     /** The machine of a service's shards, which refuses another shard's entities as a real shard does. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // the application's builder has checked the types of the replies
     static <S> StateMachine<S> shardOf(ShardedGroup<S> service) {
         StateMachine<S> machine = service.machine();
-        if (!(machine.initial() instanceof EntityState<?> entities)) {
+        if (!(machine.initial() instanceof EntityState<?>)) {
             return machine;
         }
         Fold<S, Command<?>, ?> fold = (state, command, meta) -> {
-            String key = entities.schema().keyOf(command);
-            if (key != null && !groupOf(service.shardOf(command)).equals(meta.group())) {
-                throw EntityRefused.elsewhere("The entity " + key + " is in another shard. Return a command for the"
-                        + " entity that emitted the effect, and emit this one from there.");
-            }
+            ShardMachine.requireOwnEntity(service, command, (int) meta.group().getLeastSignificantBits());
             return (Applied) machine.apply(state, command, meta);
         };
         BiFunction<S, Query<?>, Object> answer = machine::answer;

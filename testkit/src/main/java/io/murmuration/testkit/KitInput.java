@@ -1,6 +1,7 @@
 package io.murmuration.testkit;
 
 import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.SentCommands;
 import io.murmuration.machine.Command;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 sealed interface KitInput {
     /** A caller's command, with its idempotency key or null. */
     record Submit(@Nullable String key, Command<?> command) implements KitInput {}
+
+    /** A command from another shard. */
+    record Receive(Command<?> command) implements KitInput {}
 
     /** Time passes continuously, so each timer fires when it is due. */
     record Pass(LogTime until) implements KitInput {}
@@ -25,6 +29,6 @@ sealed interface KitInput {
     /** The group activates a machine version. */
     record Activate(int version) implements KitInput {}
 
-    /** Sets the id of the group, before any entry. */
-    record InGroup(UUID id) implements KitInput {}
+    /** Makes the group a shard, before any entry. */
+    record InGroup(UUID id, SentCommands sent) implements KitInput {}
 }

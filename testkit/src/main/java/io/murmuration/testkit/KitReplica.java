@@ -7,6 +7,8 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
+import io.murmuration.core.apply.SentCommands;
+import io.murmuration.core.apply.SentTooLarge;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.apply.leader.DeliveryLimits;
 import io.murmuration.core.apply.leader.DryRunCopy;
@@ -61,6 +63,8 @@ final class KitReplica<S> {
 
     private Machine<S> machine;
     private LeaderTasks tasks;
+    private SentCommands sent;
+    private long receivedIndex;
     private @Nullable Folded folded;
 
     /** A call of a fold. */
@@ -82,18 +86,40 @@ final class KitReplica<S> {
         StateMachine<S> observed =
                 folds.observed((command, meta, before, result) -> folded = new Folded(command, meta, detached(result)));
         blueprint = new Blueprint<>("test", SELF, observed, values, SETTINGS);
+        sent = SentCommands.of(
+                folds,
+                effect -> folds.commands().stream().noneMatch(type -> type.isInstance(effect)),
+                SentCommands.BYTES_MAX);
         MachineOptions.Retention keys = folds.options().retention();
         ManagedState.Retention retention =
                 new ManagedState.Retention(keys.time().toMillis(), keys.bytes());
         machine = restored(0, start, folds.initial(), new ManagedState(0, List.of(), List.of(), retention, List.of()));
-        tasks = new LeaderTasks(machine, NO_DELIVERIES, port);
+        tasks = new LeaderTasks(machine, NO_DELIVERIES.withSent(sent), port);
     }
 
-    /** Sets the group's id. */
-    void identify(UUID group) {
+    /** The command at this index comes from another shard, so the backlog's limit for callers does not apply. */
+    void receivesAt(long index) {
+        receivedIndex = index;
+    }
+
+    /** Checks what an upgrade has sent, because it has no dry run. */
+    void requireDeliverable() {
+        for (ManagedState.Effect effect : managed().effects()) {
+            String why =
+                    sent.whyUndeliverable(blueprint.codec().decode(effect.value()), effect.value(), blueprint.codec());
+            if (why != null) {
+                throw new AssertionError("The upgrade would block the effect key \"" + effect.key()
+                        + "\", and a group would report: " + why);
+            }
+        }
+    }
+
+    /** Makes the group a shard. */
+    void identify(UUID group, SentCommands betweenShards) {
+        sent = betweenShards;
         blueprint = blueprint.withId(group);
         machine = restored(machine.applied().index(), machine.time(), machine.state(), machine.managed());
-        tasks = new LeaderTasks(machine, NO_DELIVERIES, port);
+        tasks = new LeaderTasks(machine, NO_DELIVERIES.withSent(sent), port);
     }
 
     @SuppressWarnings("unchecked") // only the table of any entities changes
@@ -125,7 +151,7 @@ final class KitReplica<S> {
                 || !machine.time().at(time.clockMillis()).equals(time)) {
             // A snapshot stands for the entries that the test has left out.
             machine = restored(index - 1, time, machine.state(), machine.managed());
-            tasks = new LeaderTasks(machine, NO_DELIVERIES, port);
+            tasks = new LeaderTasks(machine, NO_DELIVERIES.withSent(sent), port);
         }
         Entry entry = new Entry(new EntryId(index, TERM), time.clockMillis(), payload);
         boolean abortable = blueprint.machine().options().needsDryRun() && !(payload instanceof Payload.MembersSet);
@@ -135,12 +161,20 @@ final class KitReplica<S> {
                     Objects.requireNonNull(completed.result()),
                     time.meta(index, TERM, blueprint.id(), machine.managed().version()));
         }
+        if (index == receivedIndex
+                && decision instanceof Payload.Aborted full
+                && full.reply().cause() == Reply.Aborted.Cause.BACKLOG_FULL) {
+            decision = null;
+            tasks = new LeaderTasks(machine, NO_DELIVERIES.withSent(sent), port);
+        }
         if (decision != null) {
             entry = new Entry(entry.id(), entry.timeMillis(), decision);
         }
         Reply.Aborted aborted = decision instanceof Payload.Aborted refused ? refused.reply() : null;
         if (decision instanceof Payload.Held) {
-            aborted = new Reply.Aborted(Reply.Aborted.Cause.BACKLOG_FULL, "");
+            aborted = thrown.get(index) instanceof SentTooLarge large
+                    ? new Reply.Aborted(Reply.Aborted.Cause.FOLD_THREW, String.valueOf(large.getMessage()))
+                    : new Reply.Aborted(Reply.Aborted.Cause.BACKLOG_FULL, "");
         }
         folded = null;
         ClientRpc.Outcome outcome = null;
@@ -160,14 +194,16 @@ final class KitReplica<S> {
     /** A dry run does not tell why it has left an effect pending, so the fold runs again. */
     private AssertionError refusal(Encoded result, Meta meta) {
         Command<?> command = (Command<?>) blueprint.codec().decode(result);
-        RuntimeException cause = null;
+        Throwable cause = thrown.get(meta.index());
         try {
             blueprint.machine().spi().unobserved().apply(machine.state(), command, meta);
         } catch (RuntimeException failure) {
             cause = failure;
         }
         return new AssertionError(
-                command + " cannot be applied, so a group would retry its effect for ever: " + cause, cause);
+                command + " cannot be applied, so a group would retry its effect for ever: "
+                        + (cause == null ? "the backlog is at its hard ceiling." : cause),
+                cause);
     }
 
     private Machine<S> restored(long index, LogTime time, S state, ManagedState managed) {

@@ -87,6 +87,9 @@ final class KitRun<S> {
     private void take(KitInput input) {
         if (input instanceof KitInput.Submit submit) {
             submit(submit.key(), submit.command());
+        } else if (input instanceof KitInput.Receive receive) {
+            replica.receivesAt(next);
+            submit(null, receive.command());
         } else if (input instanceof KitInput.Pass pass) {
             fireUntil(pass.until().elapsedMillis());
             time = pass.until();
@@ -94,7 +97,7 @@ final class KitRun<S> {
             time = jump.to();
             fireUntil(time.elapsedMillis());
         } else if (input instanceof KitInput.InGroup group) {
-            replica.identify(group.id());
+            replica.identify(group.id(), group.sent());
         } else if (input instanceof KitInput.Skip skip) {
             next = skip.index();
         } else if (input instanceof KitInput.Deliver deliver) {
@@ -102,6 +105,7 @@ final class KitRun<S> {
         } else if (input instanceof KitInput.Activate activate) {
             Payload activation = new Payload.MembersSet(KitReplica.MEMBERS.withMachineVersion(activate.version()));
             applyInternal("The upgrade to version " + activate.version(), activation, null);
+            replica.requireDeliverable();
         } else {
             throw new IllegalStateException("The kit cannot run " + input + ".");
         }

@@ -3,6 +3,7 @@ package io.murmuration.testkit;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.shard.ShardMachine;
 import io.murmuration.testkit.StateMachineTestKit.Then;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,11 +34,12 @@ public final class ShardedTestKit<S> {
     }
 
     static <S> ShardedTestKit<S> of(ShardedGroup<S> service) {
-        StateMachineTestKit<S> empty = StateMachineTestKit.of(KitEntities.shardOf(service));
+        StateMachineTestKit<S> empty =
+                StateMachineTestKit.of(KitEntities.shardOf(service)).encodingLike(ShardMachine.of(service));
         return new ShardedTestKit<>(
                 service,
                 IntStream.range(0, service.shards())
-                        .mapToObj(shard -> empty.inGroup(KitEntities.groupOf(shard)))
+                        .mapToObj(shard -> empty.inGroup(KitEntities.groupOf(shard), KitEntities.sentBy(service)))
                         .toList());
     }
 
@@ -118,7 +120,11 @@ public final class ShardedTestKit<S> {
 
     private <R> ShardedTestKit<S> deliver(Sent sent, Command<R> command, Consumer<Then<S, R>> checks) {
         return on(sent.sender(), shard -> shard.completed(sent.effectKey()).and())
-                .when(command, then -> checks.accept(then.thenFolded()));
+                .on(service.shardOf(command), shard -> {
+                    Then<S, R> then = shard.received(command).thenFolded();
+                    checks.accept(then);
+                    return then.and();
+                });
     }
 
     private boolean isFirstOfItsKey(Sent sent) {

@@ -1,6 +1,8 @@
 package io.murmuration.testkit;
 
 import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.SentCommands;
+import io.murmuration.core.apply.SentTooLarge;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -138,10 +140,20 @@ public final class StateMachineTestKit<S> {
     }
 
     /** Gives a kit that has taken no step another {@code Meta#group}. */
-    StateMachineTestKit<S> inGroup(UUID id) {
-        List<KitInput> all = Stream.concat(Stream.of(new KitInput.InGroup(id)), inputs.stream())
+    StateMachineTestKit<S> inGroup(UUID id, SentCommands sent) {
+        List<KitInput> all = Stream.concat(Stream.of(new KitInput.InGroup(id, sent)), inputs.stream())
                 .toList();
         return new StateMachineTestKit<>(machine, codec, all, time, end);
+    }
+
+    /** Encodes like a machine that wraps this kit's. */
+    StateMachineTestKit<S> encodingLike(StateMachine<?> wrapper) {
+        return new StateMachineTestKit<>(machine, new DefaultCodec(wrapper), inputs, time, end);
+    }
+
+    /** Applies a command from another shard. */
+    <R> Then<S, R> received(Command<R> command) {
+        return then(command.toString(), new KitInput.Receive(command));
     }
 
     /**
@@ -228,7 +240,9 @@ public final class StateMachineTestKit<S> {
         for (KitOutcome outcome : outcomesSince(before)) {
             if (outcome.kind() == KitOutcome.Kind.FOLD_THREW) {
                 throw new AssertionError(
-                        "The timer with " + outcome.command() + " was dropped: " + outcome.reason()
+                        "The timer with " + outcome.command()
+                                + (outcome.thrown() instanceof SentTooLarge ? " was set aside: " : " was dropped: ")
+                                + outcome.reason()
                                 + " If that is expected, use whenTimePasses(...).thenFoldThrew(...).",
                         outcome.thrown());
             }

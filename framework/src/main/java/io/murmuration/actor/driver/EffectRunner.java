@@ -6,6 +6,7 @@ import io.murmuration.DeliverySettings;
 import io.murmuration.EffectHandler;
 import io.murmuration.Group;
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.core.apply.SentCommands;
 import io.murmuration.core.apply.leader.DeliveryLimits;
 import io.murmuration.core.apply.leader.LeaderPort.Attempt;
 import io.murmuration.core.apply.leader.LeaderPort.ResultRefused;
@@ -38,7 +39,7 @@ public final class EffectRunner {
 
     private final Group<?> group;
     private final Codec codec;
-    private final int commandBytesMax;
+    private final SentCommands sent;
     private final Executor executor;
     /** The attempts that are queued or in progress, which the Machine bounds. */
     private final Map<Long, Call> wanted = new ConcurrentHashMap<>();
@@ -74,14 +75,26 @@ public final class EffectRunner {
     }
 
     public EffectRunner(Group<?> group, Codec codec, int commandBytesMax, Executor executor) {
+        this(
+                group,
+                codec,
+                SentCommands.of(
+                        group.machine(),
+                        effect -> group.handlers().keySet().stream().anyMatch(type -> type.isInstance(effect)),
+                        commandBytesMax),
+                executor);
+    }
+
+    /** For a simulator, whose own handlers deliver the sent commands. */
+    public EffectRunner(Group<?> group, Codec codec, SentCommands sent, Executor executor) {
         this.group = group;
         this.codec = codec;
-        this.commandBytesMax = commandBytesMax;
+        this.sent = sent;
         this.executor = executor;
     }
 
     DeliveryLimits limits() {
-        return limitsOf(group.delivery()).withCommandBytesMax(commandBytesMax);
+        return limitsOf(group.delivery()).withSent(sent);
     }
 
     static DeliveryLimits limitsOf(DeliverySettings settings) {
@@ -114,6 +127,11 @@ public final class EffectRunner {
                 return new CompletableFuture<>();
             }
             Object decoded = codec.decode(attempt.effect().value());
+            String undeliverable =
+                    sent.whyUndeliverable(decoded, attempt.effect().value(), codec);
+            if (undeliverable != null) {
+                return CompletableFuture.failedFuture(new NotAttempted(undeliverable));
+            }
             Object value = attempt.fill() > 0 && decoded instanceof Relayed<?> relayed
                     ? relayed.withSenderFill(attempt.fill())
                     : decoded;
@@ -123,7 +141,7 @@ public final class EffectRunner {
                 call.giveUp = error -> limit.giveUp().apply(value, error);
                 if (attempt.number() > limit.attempts()) {
                     // The last attempt has timed out, or giving up has failed.
-                    return CompletableFuture.failedFuture(new LimitReached(attempt.lastError()));
+                    return CompletableFuture.failedFuture(new NotAttempted(attempt.lastError()));
                 }
             }
             return handle(handler, value, attempt, call);
@@ -132,11 +150,11 @@ public final class EffectRunner {
         }
     }
 
-    /** Stands for the failure of an earlier attempt. */
-    private static final class LimitReached extends RuntimeException {
+    /** Fails an attempt without calling its handler. The message is the whole error. */
+    private static final class NotAttempted extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        LimitReached(String error) {
+        NotAttempted(String error) {
             super(error, null, false, false);
         }
     }
@@ -197,7 +215,7 @@ public final class EffectRunner {
             }
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            String error = cause instanceof LimitReached ? String.valueOf(cause.getMessage()) : cause.toString();
+            String error = cause instanceof NotAttempted ? String.valueOf(cause.getMessage()) : cause.toString();
             Function<String, @Nullable Command<?>> giveUp = call.giveUp;
             return giveUp == null
                     ? new MachineMessage.NotDelivered(attempt, error, cause)
@@ -221,7 +239,7 @@ public final class EffectRunner {
         }
         try {
             Encoded result = codec.encodeForLog(command).exact();
-            return result.size() <= commandBytesMax
+            return result.size() <= sent.bytesMax()
                     ? new MachineMessage.Delivered(attempt, result)
                     : new MachineMessage.NotDelivered(
                             attempt,

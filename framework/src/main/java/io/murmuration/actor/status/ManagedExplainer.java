@@ -37,13 +37,13 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         if (first != null && first.hold() instanceof ManagedState.SetAside aside) {
             String sentence = String.format(
                     Locale.ROOT,
-                    "Timers are set aside, because a leader could not read their commands (count %,d, first %s, type"
-                            + " %s): %s. Deploy a release that reads them, and run \"murmuration timers retry --all\"."
-                            + " Or discard them.",
+                    "Timers are set aside, because a leader could not read or apply their commands (count %,d,"
+                            + " first %s, type %s): %s. Deploy a release that can, and run"
+                            + " \"murmuration timers retry --all\". Or discard them.",
                     blocked.setAside(),
                     Printable.quoted(ManagedState.Timer.idOf(first.key())),
                     Printable.of(first.command().manifest(), TEXT_CHARS_MAX),
-                    Printable.of(aside.why(), TEXT_CHARS_MAX));
+                    Printable.of(aside.why().replaceFirst("\\.$", ""), TEXT_CHARS_MAX));
             findings.add(new Finding(Kind.TIMERS_SET_ASIDE, null, sentence));
         }
         return findings;

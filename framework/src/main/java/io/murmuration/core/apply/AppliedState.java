@@ -58,7 +58,7 @@ public final class AppliedState<S> {
     private Sessions sessions;
     private ManagedTables managed = new ManagedTables(ManagedState.EMPTY);
     private boolean enforcesBacklog;
-    private int relayedBytesMax = Integer.MAX_VALUE;
+    private SentCommands sent = SentCommands.UNCHECKED;
     private long ticks;
     private long resumes;
     private long unusedResumes;
@@ -211,9 +211,9 @@ public final class AppliedState<S> {
         enforcesBacklog = true;
     }
 
-    /** Makes {@link #fold} throw {@link RelayTooLarge} for a caller's command. Only a dry run may do that. */
-    public void limitRelayed(int bytesMax) {
-        relayedBytesMax = bytesMax;
+    /** Makes {@link #fold} throw {@link SentTooLarge}. Only a dry run may do that. */
+    public void limitSent(SentCommands limit) {
+        sent = limit;
     }
 
     /**
@@ -338,8 +338,7 @@ public final class AppliedState<S> {
             return aborted;
         }
         Folded<S> folded = folded(id, now, command);
-        // Only here, because the command of an aborted timer or result would be lost.
-        ManagedTables.requireRelayable(folded.actions(), relayedBytesMax);
+        sent.requireDeliverable(folded.actions(), codec);
         return commit(id, now, admitted(folded), answers);
     }
 
@@ -398,7 +397,7 @@ public final class AppliedState<S> {
             managed.remove(completed.key(), first);
             chain.add(id, now, Kind.EFFECT_COMPLETED, 0);
         } else {
-            Folded<S> folded = folded(id, now, completed.result());
+            Folded<S> folded = admitted(first, folded(id, now, completed.result()));
             managed.remove(completed.key(), first);
             commit(id, now, folded, null);
         }
@@ -458,12 +457,24 @@ public final class AppliedState<S> {
         if (!enforcesBacklog || !holdsTimers()) {
             return admitted(folded);
         }
+        sent.requireDeliverable(folded.actions(), codec);
         String queue =
                 managed.queueFor(timer, folded.actions(), machine.options().backlog());
         if (queue != null) {
             throw new TimerMustWait(queue);
         }
         return folded;
+    }
+
+    private Folded<S> admitted(ManagedState.Effect effect, Folded<S> result) {
+        sent.requireDeliverable(result.actions(), codec);
+        String why = enforcesBacklog
+                ? managed.whyFullForOwn(result.actions(), machine.options().backlog())
+                : null;
+        if (why != null && sent.includes(effect.value(), codec)) {
+            throw new BacklogFull(why);
+        }
+        return result;
     }
 
     private Folded<S> admitted(Folded<S> folded) {

@@ -10,19 +10,15 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
-import io.murmuration.machine.spi.Relayed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The mutable form of {@link ManagedState}, and the actions of folds on it. Not thread-safe. */
 public final class ManagedTables {
-    /** How much longer the manifest of a logged command can be than that of an equal effect. */
-    private static final int MANIFEST_SUFFIX_BYTES = 8;
 
     public final Timers timers;
     public final EffectBacklog effects;
@@ -78,23 +74,20 @@ public final class ManagedTables {
         return action instanceof Action.Emit emit ? emit.effect() : null;
     }
 
-    /** Throws {@link RelayTooLarge} if one of the effects could never be logged as a command. */
-    static void requireRelayable(List<Prepared> actions, int bytesMax) {
-        for (int at = 0; at < actions.size(); at++) {
-            Prepared each = actions.get(at);
-            int size = each.value() == null ? 0 : each.value().size() + MANIFEST_SUFFIX_BYTES;
-            if (size > bytesMax
-                    && each.action() instanceof Action.Emit emit
-                    && emit.effect() instanceof Relayed<?> relayed) {
-                throw new RelayTooLarge(String.format(
-                        Locale.ROOT,
-                        "The command was not applied, because it sends a %s of %,d bytes, which exceeds"
-                                + " murmuration.command-bytes-max (%,d). Send several smaller commands.",
-                        Objects.requireNonNull(relayed.command()).getClass().getSimpleName(),
-                        size,
-                        bytesMax));
-            }
-        }
+    /**
+     * Like {@link #whyFull}, for a command that this group has sent to itself. Only the hard ceiling applies, and only
+     * if the fold emits more than the one effect that it removes.
+     */
+    @Nullable
+    String whyFullForOwn(List<Prepared> actions, MachineOptions.Backlog limit) {
+        String why = whyFull(actions, key -> effects.whyFullForRelayed(key, limit, Long.MAX_VALUE));
+        return why != null
+                        && actions.stream()
+                                        .filter(each -> each.action() instanceof Action.Emit)
+                                        .count()
+                                > 1
+                ? why
+                : null;
     }
 
     /** Says why the backlog cannot take these actions, as a sentence; null if it can. */

@@ -47,7 +47,9 @@ final class RelayedEffectsTest implements LeaderPort {
 
     RelayedEffectsTest() {
         tasks = new LeaderTasks(
-                group.machine, new DeliveryLimits(5_000 * MS, 100 * MS, 30_000 * MS, CONCURRENCY, 2_000), this);
+                group.machine,
+                new DeliveryLimits(5_000 * MS, 100 * MS, 30_000 * MS, CONCURRENCY, SentCommands.relayed(2_000)),
+                this);
         tasks.leads(1);
     }
 

@@ -15,6 +15,7 @@ import io.murmuration.sharding.shard.Envelope.Receipt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiFunction;
 
 /**
@@ -22,7 +23,7 @@ import java.util.function.BiFunction;
  * emit become envelopes. It uses no timer or effect key of its own. Replay depends on all of this.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-final class ShardMachine<S> {
+public final class ShardMachine<S> {
     private final ShardedGroup<S> definition;
     private final StateMachine<S> application;
     private final Set<Class<?>> sentTypes;
@@ -34,8 +35,13 @@ final class ShardMachine<S> {
     }
 
     /** The machine of shard 0. */
-    static <S> StateMachine<ShardState<S>> of(ShardedGroup<S> definition) {
+    public static <S> StateMachine<ShardState<S>> of(ShardedGroup<S> definition) {
         return definition.machine().spi().derive(application -> new ShardMachine<>(definition, application).build());
+    }
+
+    /** A sent command with the longest addressing, for a test kit that checks its size. */
+    public static Object enveloped(ShardedGroup<?> definition, Object command) {
+        return new Envelope<>(new UUID(-1, -1), definition.shards() - 1, Long.MAX_VALUE, command);
     }
 
     /** The machine of another shard. */
@@ -50,7 +56,7 @@ final class ShardMachine<S> {
         StateMachine.Builder<ShardState<S>> builder =
                 StateMachine.startingFrom(new ShardState<>(Mailbox.empty(0), application.initial()));
         Fold<ShardState<S>, Command<?>, Object> local = (state, command, meta) -> {
-            requireOwnEntity(command, state);
+            requireOwnEntity(definition, command, state.mailbox().shard());
             return apply(state.mailbox(), state.content(), command, meta);
         };
         Fold<ShardState<S>, Envelope<?>, Receipt> receive = this::receive;
@@ -91,12 +97,12 @@ final class ShardMachine<S> {
     }
 
     /** The result of an effect, or a migration, is not routed. It must not create an entity that no query finds. */
-    private void requireOwnEntity(Command<?> command, ShardState<S> state) {
-        EntityState<?> entities = EntityState.in(state.content());
+    public static void requireOwnEntity(ShardedGroup<?> definition, Command<?> command, int shard) {
+        EntityState<?> entities = EntityState.in(definition.machine().initial());
         if (entities != null
                 && entities.schema().commands().isInstance(command)
                 && entities.schema().keyOf(command) != null
-                && definition.shardOf(command) != state.mailbox().shard()) {
+                && definition.shardOf(command) != shard) {
             throw EntityRefused.elsewhere("The entity " + entities.schema().keyOf(command) + " is in another shard."
                     + " Let the handler return a command for the entity that emitted the effect, and emit this one"
                     + " from there.");

@@ -11,6 +11,7 @@ final class EntityMutants {
     private static final String ROWS = "core/apply/entities/RowTable.java";
     private static final String MACHINE = "core/apply/Machine.java";
     private static final String FOLD = "machine/EntityFold.java";
+    private static final String SENT = "core/apply/SentCommands.java";
     private static final String TEST = "io.murmuration.testkit.sim.node.TableOnDiskTest#";
 
     private EntityMutants() {}
@@ -160,11 +161,22 @@ final class EntityMutants {
                         .patch(FOLD, ".replace(\"/\", \"%2F\")", "")
                         .withEntities("LOSS")
                         .caughtBy("TIMER_ONCE"),
+                Mutant.of("size unchecked between shards", SOURCE, "an acknowledged credit never arrives")
+                        .patch(SENT, "if (excess != null) { throw", "if (excess == \"\") { throw")
+                        .withShardedEntities("LOSS")
+                        .caughtBy("SENT_ONCE", "LIVENESS"),
+                Mutant.of("size unchecked between entities", SOURCE, "an acknowledged command never arrives")
+                        .patch(SENT, "entities = machine.options().entities();", "entities = false;")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.SimulatedEntitiesTest#"
+                                + "aCommandThatSendsTooMuchIsRefusedInOneGroupAndInShards"),
                 Mutant.of("rows not hashed", SOURCE, "verify misses a difference in an entity")
                         .patch("core/apply/entities/EntityHash.java", "table.hash(row, digest);", "")
                         .caughtByUnitTest(TEST + "theHashOfAStateCoversTheRowsOnDisk"),
                 Mutant.of("result applied in any shard", SOURCE, "an entity exists where no query finds it")
-                        .patch("sharding/shard/ShardMachine.java", "requireOwnEntity(command, state);", "")
+                        .patch(
+                                "sharding/shard/ShardMachine.java",
+                                "requireOwnEntity(definition, command, state.mailbox().shard());",
+                                "")
                         .withShardedEntities("LOSS")
                         .caughtBy("LAW"));
     }

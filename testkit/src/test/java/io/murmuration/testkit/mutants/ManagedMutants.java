@@ -71,7 +71,7 @@ final class ManagedMutants {
                                 "limit.effects(),")
                         .caughtByUnitTest(RELAYED + "aReceivedCommandMayUseTwiceTheBacklog"),
                 Mutant.of("a dry run ignores what is sent", "effects", "a sent command can never be logged")
-                        .patch("core/apply/leader/DryRunCopy.java", "copy.limitRelayed(commandBytesMax);", "")
+                        .patch("core/apply/leader/DryRunCopy.java", "copy.limitSent(sent);", "")
                         .caughtByUnitTest(RELAYED + "refusesACallersCommandThatSendsTooMuchButDropsNoTimer"),
                 Mutant.of("an unavailable receiver is not probed", "effects", "a storm of requests")
                         .patch(RECEIVERS, "receiver.pauses > 0 ? 1 : limits.concurrency()", "limits.concurrency()")

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.KeyRange;
@@ -102,6 +103,37 @@ final class SimulatedEntitiesTest {
                 .run(MOVES);
 
         assertThat(sizes).hasSize(2).allMatch(size -> size > 0);
+    }
+
+    record Letter(String to, String text, int forwardedChars) implements Command<Void> {}
+
+    @Test
+    void aCommandThatSendsTooMuchIsRefusedInOneGroupAndInShards() {
+        StateMachine<Entities<Long>> machine = Entities.startingFrom(0L, Letter.class, Letter::to)
+                .on(
+                        Letter.class,
+                        (count, letter, meta) -> letter.forwardedChars() == 0
+                                ? Applied.of(count + 1)
+                                : Applied.of(count)
+                                        .emit("post", new Letter("b", "x".repeat(letter.forwardedChars()), 0)))
+                .emitting(Letter.class)
+                .build();
+
+        for (SimulatedCluster<?> cluster : List.of(
+                SimulatedCluster.of(machine).groups(1),
+                SimulatedCluster.of(ShardedGroup.of("letters", machine, ShardSettings.ofShards(2))))) {
+            List<Call> calls = new ArrayList<>();
+            cluster.nodes(3)
+                    .calls(calls::add)
+                    .faults()
+                    .lasting(Duration.ofSeconds(3))
+                    .run((random, caller) -> new Letter("a", "", random.nextBoolean() ? 1 : 140_000));
+
+            assertThat(calls)
+                    .filteredOn(call -> call.command() instanceof Letter letter && letter.forwardedChars() > 1)
+                    .noneMatch(call -> call.outcome() == Call.Outcome.ANSWERED)
+                    .anyMatch(call -> String.valueOf(call.reason()).contains("command-bytes-max"));
+        }
     }
 
     @Test

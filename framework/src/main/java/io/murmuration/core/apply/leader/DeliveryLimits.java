@@ -1,5 +1,7 @@
 package io.murmuration.core.apply.leader;
 
+import io.murmuration.core.apply.SentCommands;
+
 /**
  * The limits of {@link Deliveries}.
  *
@@ -7,18 +9,18 @@ package io.murmuration.core.apply.leader;
  * @param backoffMinNanos the pause after an effect's first failure
  * @param backoffMaxNanos the longest pause
  * @param concurrency the maximum number of attempts in progress
- * @param commandBytesMax the size of the largest command that a relayed effect can become
+ * @param sent the effects that are commands, and their size limit
  */
 public record DeliveryLimits(
-        long timeoutNanos, long backoffMinNanos, long backoffMaxNanos, int concurrency, int commandBytesMax) {
-    /** Creates limits for commands of the default size. */
+        long timeoutNanos, long backoffMinNanos, long backoffMaxNanos, int concurrency, SentCommands sent) {
+    /** Creates limits for relayed commands of the default size. */
     public DeliveryLimits(long timeoutNanos, long backoffMinNanos, long backoffMaxNanos, int concurrency) {
-        this(timeoutNanos, backoffMinNanos, backoffMaxNanos, concurrency, 128 << 10);
+        this(timeoutNanos, backoffMinNanos, backoffMaxNanos, concurrency, SentCommands.relayed(SentCommands.BYTES_MAX));
     }
 
-    /** {@return a copy with another size of commands} */
-    public DeliveryLimits withCommandBytesMax(int bytes) {
-        return new DeliveryLimits(timeoutNanos, backoffMinNanos, backoffMaxNanos, concurrency, bytes);
+    /** {@return a copy with other sent commands} */
+    public DeliveryLimits withSent(SentCommands commands) {
+        return new DeliveryLimits(timeoutNanos, backoffMinNanos, backoffMaxNanos, concurrency, commands);
     }
 
     /** Doubles with each failure. Up to a quarter is subtracted by the seed, so that retries spread out. */

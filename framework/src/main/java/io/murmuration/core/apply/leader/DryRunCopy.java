@@ -3,6 +3,7 @@ package io.murmuration.core.apply.leader;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.SentCommands;
 import io.murmuration.core.model.Codec;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +23,13 @@ public final class DryRunCopy {
     }
 
     /** May be slow, and may run on any thread while folding is paused. */
-    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image, int commandBytesMax) {
+    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image, SentCommands sent) {
         return completing(image.state(), blueprint.codec(), () -> {
             AppliedState<S> copy = new AppliedState<>(
                     blueprint.forDryRuns(), image.members(), blueprint.machine().initial());
             copy.restore(image);
             copy.enforceBacklog();
-            copy.limitRelayed(commandBytesMax);
+            copy.limitSent(sent);
             return copy;
         });
     }

@@ -5,7 +5,8 @@ import io.murmuration.core.apply.BacklogFull;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Image;
-import io.murmuration.core.apply.RelayTooLarge;
+import io.murmuration.core.apply.SentCommands;
+import io.murmuration.core.apply.SentTooLarge;
 import io.murmuration.core.apply.TimerMustWait;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -14,7 +15,6 @@ import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
-import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.spi.EntityRefused;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,7 +38,7 @@ final class DryRuns {
 
     private final Blueprint<?> blueprint;
     private final AppliedState<?> committed;
-    private final int commandBytesMax;
+    private final SentCommands sent;
     private final LeaderPort port;
     private final BiConsumer<Payload.EffectCompleted, String> resultRefused;
     private @Nullable DryRun request;
@@ -52,13 +52,13 @@ final class DryRuns {
     DryRuns(
             Blueprint<?> blueprint,
             AppliedState<?> committed,
-            int commandBytesMax,
+            SentCommands sent,
             LeaderPort port,
             BiConsumer<Payload.EffectCompleted, String> resultRefused) {
         this.resultRefused = resultRefused;
         this.blueprint = blueprint;
         this.committed = committed;
-        this.commandBytesMax = commandBytesMax;
+        this.sent = sent;
         this.port = port;
     }
 
@@ -120,7 +120,7 @@ final class DryRuns {
             return () -> DryRunCopy.completing(original, blueprint.codec(), () -> rest);
         }
         Image<?> image = committed.image();
-        return () -> DryRunCopy.of(blueprint, image, commandBytesMax);
+        return () -> DryRunCopy.of(blueprint, image, sent);
     }
 
     private DryRun.Result run(DryRun next, AppliedState<?> state, boolean mutable) {
@@ -154,13 +154,16 @@ final class DryRuns {
             if (payload instanceof Payload.Tick) {
                 return new Payload.Aborted(payload, POSTPONED);
             }
+            if (payload instanceof Payload.EffectCompleted completed) {
+                return keptPending(completed, "The sent command was not applied, because " + full.getMessage());
+            }
             return aborted(
                     payload,
                     Cause.BACKLOG_FULL,
                     "The command was not applied, because it emits an effect and " + full.getMessage()
                             + " Retry later. Replica.explain() on the leader names an effect that is failing.");
-        } catch (RelayTooLarge large) {
-            return aborted(payload, Cause.FOLD_THREW, String.valueOf(large.getMessage()));
+        } catch (SentTooLarge large) {
+            return refused(payload, large);
         } catch (FoldFailed failure) {
             boolean rejects =
                     blueprint.machine().options().rejectsOnException() || failure.getCause() instanceof EntityRefused;
@@ -171,6 +174,23 @@ final class DryRuns {
             }
             return decision;
         }
+    }
+
+    /** Only a caller learns of a refusal, so a timer or an effect is kept until a release sends less. */
+    private Payload refused(Payload payload, SentTooLarge large) {
+        String why = String.valueOf(large.getMessage());
+        port.report("refuses a command (it sends one that is too large)", large);
+        if (payload instanceof Payload.EffectCompleted completed) {
+            return keptPending(completed, why);
+        }
+        return payload instanceof Payload.Proposed
+                ? aborted(payload, Cause.FOLD_THREW, why)
+                : new Payload.Held(payload, new ManagedState.SetAside(why));
+    }
+
+    private Payload keptPending(Payload.EffectCompleted completed, String why) {
+        resultRefused.accept(completed, why);
+        return new Payload.NoOp();
     }
 
     private @Nullable Payload rejected(Entry entry, AppliedState<?> state, FoldFailed failure) {
@@ -197,9 +217,8 @@ final class DryRuns {
             return new Payload.Held(entry.payload(), new ManagedState.SetAside(why));
         }
         if (entry.payload() instanceof Payload.EffectCompleted completed
-                && (cause instanceof EntityRefused || isSent(failure.command()))) {
-            resultRefused.accept(completed, why);
-            return new Payload.NoOp();
+                && (cause instanceof EntityRefused || isSent(completed, state))) {
+            return keptPending(completed, why);
         }
         port.report(
                 "rejects a command (its fold threw) command=" + failure.command() + " index=" + entry.index(), cause);
@@ -207,12 +226,9 @@ final class DryRuns {
     }
 
     /** A command from one entity to another is retried until it is applied, as it is between shards. */
-    private boolean isSent(String command) {
-        MachineOptions options = blueprint.machine().options();
-        return options.entities()
-                && options.effects().stream()
-                        .anyMatch(type -> command.equals(type.getName())
-                                || (type.isEnum() && command.startsWith(type.getName() + "$")));
+    private boolean isSent(Payload.EffectCompleted completed, AppliedState<?> state) {
+        ManagedState.Effect effect = state.managed().effects.first(completed.key());
+        return effect != null && sent.includes(effect.value(), blueprint.codec());
     }
 
     private static Payload aborted(Payload original, Cause cause, String why) {

@@ -64,7 +64,7 @@ public final class LeaderTasks {
         this.dryRuns = new DryRuns(
                 machine.blueprint(),
                 state,
-                limits.commandBytesMax(),
+                limits.sent(),
                 port,
                 (completed, why) -> deliveries.resultRefused(completed, why, steppedAt));
         this.observer = new ManagedObserver(state, options, limits);

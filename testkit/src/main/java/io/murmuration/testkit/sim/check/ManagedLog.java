@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.check;
 
 import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.SentCommands;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
 import io.murmuration.core.model.Encoded;
@@ -262,9 +263,11 @@ final class ManagedLog {
             throw Invariant.TIMER_ONCE.violatedBy(EventFormatter.of(entry) + " holds a timer, but none is due.");
         }
         if (waitsFor.equals(ManagedModel.OPERATOR)) {
+            Meta meta = time.meta(entry.index(), entry.term(), id, model.version);
             require(
                     timer.command() instanceof Redeployment.Changing changing
-                            && !IntStream.range(0, group.releases().size()).allMatch(changing::isReadableBy),
+                            ? !IntStream.range(0, group.releases().size()).allMatch(changing::isReadableBy)
+                            : group.hasEntities() && throwsIn(group.machine(), (Command<?>) timer.command(), meta),
                     Invariant.TIMER_ONCE,
                     () -> entry.id() + " sets " + timer + " aside, although every release reads it.");
         } else {
@@ -434,8 +437,9 @@ final class ManagedLog {
         for (Action action : result.actions()) {
             if (action instanceof Action.Schedule timer) {
                 group.codec().encode(timer.command());
-            } else if (action instanceof Action.Emit emit) {
-                group.codec().encode(emit.effect());
+            } else if (action instanceof Action.Emit emit
+                    && group.codec().encode(emit.effect()).size() > SentCommands.BYTES_MAX) {
+                return true;
             }
         }
         return false;

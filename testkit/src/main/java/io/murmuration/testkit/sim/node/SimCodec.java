@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.core.apply.SentCommands;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,11 +57,35 @@ public final class SimCodec implements Codec {
     private int weight;
     private boolean upgrading;
     private boolean mutable;
+    private ToIntFunction<Object> realSize;
+
+    /** A command of a built-in machine that states its size, so that its runs need no production codec. */
+    public interface Sized {
+        int bytes();
+    }
 
     SimCodec(@Nullable Codec production, List<Class<?>> effects, boolean entities) {
         this.entities = entities;
         this.effects = effects;
         this.production = production;
+        this.realSize = value -> entities && value instanceof Command<?> ? sizeOf(value, production) : 0;
+    }
+
+    /** Sets how to find the real size of a sent command. One that exceeds the limit keeps that size here. */
+    public void measure(ToIntFunction<Object> size) {
+        realSize = size;
+    }
+
+    /** The real size of a command, or 0 if it is unknown. */
+    public static int sizeOf(Object command, @Nullable Codec production) {
+        if (command instanceof Sized sized) {
+            return sized.bytes();
+        }
+        try {
+            return production == null ? 0 : production.encode(command).size();
+        } catch (CodecException reportedByTheChecks) {
+            return 0;
+        }
     }
 
     /**
@@ -209,8 +235,13 @@ public final class SimCodec implements Codec {
     }
 
     private Encoded shared(Object value) {
-        return replies.computeIfAbsent(
-                value, reply -> numbered(reply, reply.getClass().getName()));
+        return replies.computeIfAbsent(value, reply -> {
+            Encoded small = numbered(reply, reply.getClass().getName());
+            int size = realSize.applyAsInt(reply);
+            return size > SentCommands.BYTES_MAX
+                    ? new Encoded(0, small.manifest(), Arrays.copyOf(small.bytes(), size))
+                    : small;
+        });
     }
 
     /** Pads the manifest. All commands of a class share it, so it counts toward the limits but uses little memory. */

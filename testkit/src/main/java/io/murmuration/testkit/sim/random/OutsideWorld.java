@@ -7,6 +7,7 @@ import io.murmuration.EffectHandler;
 import io.murmuration.Group;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.NestedStages;
+import io.murmuration.core.apply.SentCommands;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
@@ -95,7 +96,8 @@ final class OutsideWorld {
             simulated.put(type, limit.map(present -> present.on(handler)).orElse(handler));
         }
         Group<?> group = new Group<>(node.group().name(), machine, simulated, settings);
-        return new EffectRunner(group, node.group().codec(), RESULT_BYTES_MAX, job -> execute(node, job));
+        SentCommands sent = SentCommands.of(machine, effect -> !isSent(effect), RESULT_BYTES_MAX);
+        return new EffectRunner(group, node.group().codec(), sent, job -> execute(node, job));
     }
 
     private void execute(SimNode node, Runnable job) {

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.scenario;
 
 import io.murmuration.Delivery;
+import io.murmuration.core.apply.SentCommands;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -14,6 +15,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.Workload;
+import io.murmuration.testkit.sim.node.SimCodec;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.TableProfile;
 import java.time.Duration;
@@ -39,6 +41,7 @@ public final class Wallets implements Workload {
 
     private static final List<String> TIMERS = List.of("close", "x/close");
     private static final int THROWS_ONE_IN = 16;
+    private static final int HUGE_AMOUNT = 97;
 
     private final boolean sharded;
     private final List<String> keys;
@@ -62,6 +65,14 @@ public final class Wallets implements Workload {
     record Pay(String wallet, String to, long amount) implements Change, Command<Wallet> {}
 
     record Credit(String wallet, long amount) implements Change, Command<Void> {}
+
+    /** No receiver could log it, so its sender must be refused. */
+    record HugeCredit(String wallet, long amount) implements Change, Command<Void>, SimCodec.Sized {
+        @Override
+        public int bytes() {
+            return SentCommands.BYTES_MAX + 1;
+        }
+    }
 
     /** Deletes the wallet, and sends its balance to the heir. */
     record Close(String wallet, String heir) implements Change, Command<Void> {}
@@ -102,6 +113,7 @@ public final class Wallets implements Workload {
         EntityBuilder<Wallet> builder = Entities.startingFrom(new Wallet(0, 0), Change.class, Change::wallet)
                 .on(Pay.class, this::pay)
                 .on(Credit.class, (wallet, credit, meta) -> Applied.of(wallet.plus(credit.amount(), meta)))
+                .on(HugeCredit.class, (wallet, credit, meta) -> Applied.of(wallet.plus(credit.amount(), meta)))
                 .on(Close.class, (wallet, close, meta) -> close(wallet, close))
                 .on(
                         CloseLater.class,
@@ -124,6 +136,7 @@ public final class Wallets implements Workload {
                                 .limitedTo(browse.limit()),
                         (page, browse) -> page)
                 .emitting(Credit.class)
+                .emitting(HugeCredit.class)
                 .emitting(Notice.class)
                 .limitingEffects(backlog, 64L << 20);
         return (rejects ? builder.rejectingOnException() : builder).build(Question.class);
@@ -134,9 +147,12 @@ public final class Wallets implements Workload {
         if (rejects && Math.floorMod(next.history(), THROWS_ONE_IN) == 0) {
             throw new IllegalStateException("a planted bug");
         }
+        Change credit = sharded && pay.amount() >= HUGE_AMOUNT
+                ? new HugeCredit(pay.to(), pay.amount())
+                : new Credit(pay.to(), pay.amount());
         return next.balance() < -150
                 ? Applied.rejected(wallet, "The wallet has only " + wallet.balance() + ".")
-                : Applied.of(next, next).emit(pay.to(), new Credit(pay.to(), pay.amount()));
+                : Applied.of(next, next).emit(pay.to(), credit);
     }
 
     private static Applied<Wallet, Void> close(Wallet wallet, Close close) {

@@ -27,6 +27,7 @@ import io.murmuration.testkit.sim.node.Event;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.NodeLimits;
+import io.murmuration.testkit.sim.node.SimCodec;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -146,6 +147,7 @@ public final class ServiceSimulation implements Environment {
                         .named(group.name())
                         .foundedBy(initial))
                 .toList();
+        simulated.forEach(group -> group.codec().measure(this::sizeIfSent));
         for (int number = 0; number < names.size(); number++) {
             SimHost host = new SimHost(number, source.split());
             for (int place = 0; place < simulated.size(); place++) {
@@ -153,6 +155,12 @@ public final class ServiceSimulation implements Environment {
             }
             processes.add(new SimProcess(this, host));
         }
+    }
+
+    private int sizeIfSent(Object value) {
+        return value instanceof Relayed<?> envelope && envelope.command() instanceof TracedService.Parcel parcel
+                ? SimCodec.sizeOf(parcel.command(), run.codec())
+                : 0;
     }
 
     /** Injects faults for the run's time, then ends them and checks that the service recovers. */

@@ -1,0 +1,97 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.Relayed;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes the effects that are commands for another entity or shard, and finds those that no receiver can log. An
+ * encoded size depends on the release, so only a leader's dry runs and deliveries may act on it.
+ *
+ * @param received returns the command that the receiver of an effect logs, or null if a handler takes the effect
+ * @param bytesMax the size of the largest command
+ */
+public record SentCommands(Function<Object, @Nullable Object> received, int bytesMax) {
+    /** The default and the maximum of {@code murmuration.command-bytes-max}. */
+    public static final int BYTES_MAX = 128 << 10;
+
+    /** Refuses nothing, as committed entries require. */
+    static final SentCommands UNCHECKED = new SentCommands(effect -> null, Integer.MAX_VALUE);
+
+    /** For a machine that sends commands only to other groups. */
+    public static SentCommands relayed(int bytesMax) {
+        return new SentCommands(SentCommands::largestAttempt, bytesMax);
+    }
+
+    /** For any machine. A command with a handler of the application is an ordinary effect. */
+    public static SentCommands of(StateMachine<?> machine, Predicate<Object> hasHandler, int bytesMax) {
+        boolean entities = machine.options().entities();
+        return new SentCommands(
+                effect -> entities && effect instanceof Command<?> && !hasHandler.test(effect)
+                        ? effect
+                        : largestAttempt(effect),
+                bytesMax);
+    }
+
+    /** A relayed effect as a full sender delivers it, or null for any other effect. */
+    public static @Nullable Object largestAttempt(Object effect) {
+        return effect instanceof Relayed<?> relayed ? relayed.withSenderFill(Integer.MAX_VALUE) : null;
+    }
+
+    /** Throws {@link SentTooLarge} if a fold has sent a command that could never be delivered. */
+    void requireDeliverable(List<ManagedTables.Prepared> actions, Codec codec) {
+        for (int at = 0; at < actions.size(); at++) {
+            ManagedTables.Prepared each = actions.get(at);
+            if (each.value() != null && each.action() instanceof Action.Emit emit) {
+                // The logged form differs by little, so most commands need no second encoding.
+                Object command = each.value().size() > bytesMax / 2 ? received.apply(emit.effect()) : null;
+                String excess = command == null ? null : excess(command, codec);
+                if (excess != null) {
+                    throw new SentTooLarge("The command was not applied, because it sends " + excess
+                            + ". Send several smaller commands.");
+                }
+            }
+        }
+    }
+
+    /** Says why a stored effect cannot be delivered, and what to do; null if it can be, or is not a sent command. */
+    public @Nullable String whyUndeliverable(Object effect, Encoded stored, Codec codec) {
+        boolean large = stored.size() > bytesMax / 2 && received.apply(effect) != null;
+        String excess = large ? excess(effect, codec) : null;
+        if (excess == null) {
+            return null;
+        }
+        return "A fold has sent " + excess + ". "
+                + (codec.encodeForLog(effect).exact().size() <= BYTES_MAX
+                        ? "Raise that setting on all nodes."
+                        : "It can never be delivered. Discard it with \"murmuration effects discard\", and make its"
+                                + " change with smaller commands.");
+    }
+
+    private @Nullable String excess(Object logged, Codec codec) {
+        int size = codec.encodeForLog(logged).exact().size();
+        Object command = logged instanceof Relayed<?> relayed ? Objects.requireNonNull(relayed.command()) : logged;
+        return size <= bytesMax
+                ? null
+                : String.format(
+                        Locale.ROOT,
+                        "a %s of %,d bytes, which exceeds murmuration.command-bytes-max (%,d)",
+                        command.getClass().getSimpleName(),
+                        size,
+                        bytesMax);
+    }
+
+    /** Whether a stored effect is a sent command. */
+    public boolean includes(Encoded effect, Codec codec) {
+        return received.apply(codec.decode(effect)) != null;
+    }
+}
