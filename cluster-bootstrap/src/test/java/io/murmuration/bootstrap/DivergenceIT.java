@@ -55,9 +55,10 @@ final class DivergenceIT {
 
             odd.kill();
             odd.options().start();
-            await("it goes on from a state that is wrong")
+            await("it stops in its replay, or goes on from a snapshot that is wrong")
                     .atMost(LONG)
-                    .until(() -> TallyNodes.status(odd, "snapshot") > 0);
+                    .until(() ->
+                            odd.printed().contains("gives other results") || TallyNodes.status(odd, "snapshot") > 0);
             odd.ask("reseed").join();
             await().atMost(LONG).until(() -> odd.printed().contains("state replaced"));
             assertThat(TallyNodes.awaitEqual(nodes.all())).isEqualTo(right);

@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.FoundingRpc;
@@ -8,9 +9,11 @@ import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
+import io.murmuration.core.model.StoreRecord;
 import java.util.List;
 import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** The messages of a replica's Log. */
 public sealed interface LogMessage
@@ -49,8 +52,16 @@ public sealed interface LogMessage
      * Machine has applied the entries up to this index, so Log may send more.
      *
      * @param index the last applied index
+     * @param results what the entries since the last such message returned, if that is to be stored
      */
-    record Applied(long index) implements Local {}
+    record Applied(long index, ResultTracker.@Nullable Range results) implements Local {
+        public Applied(long index) {
+            this(index, null);
+        }
+    }
+
+    /** From Machine: store the hash of its state. */
+    record NoteState(StoreRecord.StateNoted hash) implements Local {}
 
     /** A refusal that the Machine cannot send, because it has forgotten the session's Gateway. */
     record Unaddressed(long session, Outcome outcome) implements Local {}
@@ -92,8 +103,16 @@ public sealed interface LogMessage
     /** The replica must halt unless its log reaches an index. */
     record HaltBelow(long index, Halt halt) implements Local {}
 
-    /** The replica is about to stop: write the commit index. Answered with {@link GroupMessage.CommitNoted}. */
-    record NoteCommit() implements Local {}
+    /**
+     * The replica is about to stop: write the commit index, and then the Machine's last results. Answered with
+     * {@link GroupMessage.CommitNoted}.
+     *
+     * @param deadline when the Machine gives up hashing its state, on the monotonic clock
+     */
+    record NoteCommit(long deadline) implements Local {}
+
+    /** Answers {@link MachineMessage.SendResults}. */
+    record ResultsSent() implements Local {}
 
     /** A member reports the deletion of the group. */
     record DeletedAt(long index) implements Local {}

@@ -12,6 +12,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.StoreRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -45,6 +46,12 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
 
     /** From Machine to itself: fold the next slice of committed entries. Health probes are answered between slices. */
     record Slice() implements Local {}
+
+    /** From Log, before a graceful stop: hash the state unless that takes beyond the deadline. */
+    record SendResults(long deadline) implements Local {}
+
+    /** A background job has hashed the state for the journal, unless {@code hash} is null. */
+    record StateHashed(StoreRecord.@Nullable StateNoted hash) implements Local {}
 
     /**
      * Runs a read once {@code index} is applied.

@@ -87,6 +87,7 @@ public class GroupCodec implements Codec {
     private final TypeParts typeParts;
     private final StateTypes stateTypes;
     private final HashedParts parts;
+    private final ValueForms valueForms;
     private final boolean entities;
     /** Encodes strings that Pekko's string serializer would alter. Null if no reply or state is a bare string. */
     private final @Nullable CborMapping escapedText;
@@ -113,6 +114,7 @@ public class GroupCodec implements Codec {
         actionShape = new ReplyShape(cbor, types, types.actions()).hash() ^ fingerprints.actionShape();
         typeParts = new TypeParts(cbor, walked.classes());
         parts = new HashedParts(cbor.mapper(), cbor.aliases());
+        valueForms = new ValueForms(cbor, types, parts);
         entities = types.hasEntities();
         escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
     }
@@ -135,6 +137,7 @@ public class GroupCodec implements Codec {
         typeParts = other.typeParts;
         stateTypes = other.stateTypes;
         parts = other.parts;
+        valueForms = other.valueForms;
         entities = other.entities;
         escapedText = other.escapedText;
     }
@@ -201,6 +204,10 @@ public class GroupCodec implements Codec {
         } catch (IllegalArgumentException | CodecException e) {
             throw new IllegalArgumentException(errorPrefix + e.getMessage(), e);
         }
+    }
+
+    ValueForms valueForms() {
+        return valueForms;
     }
 
     private List<CborMapping> forms() {

@@ -64,6 +64,12 @@ final class GroupTypes {
     /** The commands and effects, which folds may schedule and emit. */
     private final Set<JavaType> actions = new LinkedHashSet<>();
 
+    /** The declared reply type of each command that has one. */
+    private final Map<Class<?>, JavaType> replyOf = new LinkedHashMap<>();
+
+    /** The types of the initial state or entity, its sealed families and its wrappers. */
+    private final List<JavaType> states = new ArrayList<>();
+
     private boolean entities;
 
     private GroupTypes(TypeFactory factory, SerializerBindings bindings) {
@@ -112,6 +118,7 @@ final class GroupTypes {
             JavaType reply = types.addRequest(command, Command.class, "command");
             if (!reply.hasRawClass(Void.class)) {
                 types.replies.add(reply);
+                types.replyOf.put(command, reply);
             }
             types.addRejection(command);
             if (!Relayed.class.isAssignableFrom(command)) {
@@ -161,6 +168,14 @@ final class GroupTypes {
         return replies;
     }
 
+    Map<Class<?>, JavaType> replyOf() {
+        return replyOf;
+    }
+
+    List<JavaType> states() {
+        return states;
+    }
+
     Set<JavaType> actions() {
         return actions;
     }
@@ -204,6 +219,7 @@ final class GroupTypes {
         }
         Object content = Objects.requireNonNull(wrapper.content());
         addInitial(content);
+        this.states.add(factory.constructType(initial.getClass()));
         List<Class<?>> states = new ArrayList<>(List.of(SealedTypes.classOf(content)));
         SealedTypes.familiesOf(states.get(0)).stream()
                 .filter(family -> family.getTypeParameters().length == 0)
@@ -278,9 +294,10 @@ final class GroupTypes {
     }
 
     private void addState(Class<?> state, Object initial) {
-        boolean known =
-                declared.keySet().stream().anyMatch(type -> type.getRawClass().isInstance(initial));
-        if (known) {
+        declared.keySet().stream()
+                .filter(type -> type.getRawClass().isInstance(initial))
+                .forEach(states::add);
+        if (!states.isEmpty()) {
             return;
         }
         if (state.getTypeParameters().length > 0 && bindings.of(state) == null) {
@@ -293,11 +310,13 @@ final class GroupTypes {
                 .findFirst()
                 .orElse(state);
         add(factory.constructType(declaredAs), "the state");
+        states.add(factory.constructType(declaredAs));
         for (Class<?> family : SealedTypes.familiesOf(state)) {
             // Long belongs to a sealed hierarchy of the JDK, but only the application's hierarchies can declare a
             // state.
             if (family.getTypeParameters().length == 0 && !family.getName().startsWith("java.")) {
                 add(factory.constructType(family), "the state");
+                states.add(factory.constructType(family));
             }
         }
     }

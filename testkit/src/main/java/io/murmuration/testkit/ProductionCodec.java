@@ -63,10 +63,14 @@ public final class ProductionCodec {
 
     private static synchronized ActorSystem<Void> system() {
         if (system == null) {
-            Config config = ConfigFactory.parseString(SERIALIZATION_ONLY).withFallback(serializationSettings());
-            system = ActorSystem.create(Behaviors.empty(), "murmuration-testkit", config);
+            system = ActorSystem.create(Behaviors.empty(), "murmuration-testkit", localSettings());
         }
         return system;
+    }
+
+    /** The application's settings, for an ActorSystem without remoting and extensions. */
+    static Config localSettings() {
+        return ConfigFactory.parseString(SERIALIZATION_ONLY).withFallback(serializationSettings());
     }
 
     /** Skips unresolved settings: application.conf may refer to variables that only a deployment sets. */

@@ -204,6 +204,10 @@ final class Json {
             line.set("kept", kept == null ? null : of(kept));
         } else if (record instanceof StoreRecord.CommitNoted noted) {
             line.put("type", "commit").put("index", noted.index());
+        } else if (record instanceof StoreRecord.ResultsNoted noted) {
+            line.put("type", "results").put("firstIndex", noted.first()).put("index", noted.last());
+        } else if (record instanceof StoreRecord.StateNoted noted) {
+            line.put("type", "state").put("index", noted.index());
         } else if (record instanceof StoreRecord.LineageNoted noted) {
             line.put("type", "lineage").put("terms", noted.lineage().epochs().size());
         } else if (record instanceof StoreRecord.HaltSet set) {

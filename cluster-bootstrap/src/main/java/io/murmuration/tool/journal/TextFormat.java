@@ -64,6 +64,12 @@ final class TextFormat {
         if (record instanceof StoreRecord.CommitNoted noted) {
             return "commit  " + noted.index();
         }
+        if (record instanceof StoreRecord.ResultsNoted noted) {
+            return "results  digests of " + noted.first() + " to " + noted.last();
+        }
+        if (record instanceof StoreRecord.StateNoted noted) {
+            return "state  hash at " + noted.index();
+        }
         if (record instanceof StoreRecord.LineageNoted noted) {
             return "lineage  " + noted.lineage().epochs().size() + " terms";
         }

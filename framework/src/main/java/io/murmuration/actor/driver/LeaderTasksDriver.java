@@ -38,7 +38,12 @@ final class LeaderTasksDriver implements LeaderPort {
     private long unreported;
 
     LeaderTasksDriver(
-            ReplicaId replica, Machine<?> core, ReplicaHost host, Executor background, @Nullable EffectRunner effects) {
+            ReplicaId replica,
+            Machine<?> core,
+            ReplicaHost host,
+            WakeTimer timer,
+            Executor background,
+            @Nullable EffectRunner effects) {
         this.replica = replica;
         this.core = core;
         this.host = host;
@@ -46,7 +51,7 @@ final class LeaderTasksDriver implements LeaderPort {
         this.effects = effects;
         this.tasks = new LeaderTasks(
                 core, effects == null ? EffectRunner.limitsOf(DeliverySettings.DEFAULT) : effects.limits(), this);
-        this.timer = new WakeTimer(host);
+        this.timer = timer;
     }
 
     /** Handles one message, and returns the Machine's effects. Must be followed by {@link #step}. */

@@ -2,6 +2,7 @@ package io.murmuration.actor.driver;
 
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StoreMessage;
@@ -64,7 +65,13 @@ public final class LogDriver {
         } else if (message instanceof LogMessage.Flush) {
             return core.flush(now);
         } else if (message instanceof LogMessage.Applied m) {
+            if (m.results() != null) {
+                core.noteResults(m.results().results(), m.results().followsSnapshot());
+            }
             return core.applied(m.index());
+        } else if (message instanceof LogMessage.NoteState m) {
+            core.noteState(m.hash());
+            return List.of();
         } else if (message instanceof LogMessage.DryRunEnded m) {
             return core.dryRunEnded(m.result(), now);
         } else if (message instanceof LogMessage.Append m) {
@@ -144,7 +151,11 @@ public final class LogDriver {
             if (core.last().index() < m.index()) {
                 host.toGroup(new GroupMessage.MustHalt(m.halt()));
             }
-        } else if (message instanceof LogMessage.NoteCommit) {
+        } else if (message instanceof LogMessage.NoteCommit m) {
+            // The Machine may hang, so the commit index does not wait for it.
+            perform(core.noteCommit(now));
+            host.toMachine(new MachineMessage.SendResults(m.deadline()));
+        } else if (message instanceof LogMessage.ResultsSent) {
             perform(core.noteCommit(now));
             host.toGroup(new GroupMessage.CommitNoted());
         } else {

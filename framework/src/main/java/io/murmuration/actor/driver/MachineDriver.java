@@ -14,6 +14,7 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.Port;
 import io.murmuration.core.apply.Reader;
+import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.apply.Told;
 import io.murmuration.core.apply.Watcher;
 import io.murmuration.core.apply.entities.Backing;
@@ -28,6 +29,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,10 @@ public final class MachineDriver implements Port {
     private final Executor background;
     private final Executor prompt;
     private final LeaderTasksDriver leading;
+    private final WakeTimer timer;
+    private final @Nullable ResultTracker results;
+    private final @Nullable StateHashSchedule stateHashes;
+    private boolean loggedChangedTypes;
     /** The only fields that background jobs read. */
     private volatile boolean hashCancelled;
 
@@ -72,7 +78,11 @@ public final class MachineDriver implements Port {
             Executor background,
             Executor copying,
             @Nullable EffectRunner effects) {
-        this.leading = new LeaderTasksDriver(replica, core, host, copying, effects);
+        this.timer = new WakeTimer(host);
+        this.results = core.appliedState().results();
+        this.stateHashes =
+                results == null ? null : new StateHashSchedule(core, results, host, budget, background, () -> stopped);
+        this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects);
         this.background = background;
         this.prompt = copying;
         this.replica = replica;
@@ -107,6 +117,12 @@ public final class MachineDriver implements Port {
             perform(core.expireHashRequests(host.nanos()));
         }
         leading.step();
+        if (stateHashes != null) {
+            if (message instanceof MachineMessage.Wake) {
+                stateHashes.wake();
+            }
+            timer.ensure(stateHashes.wakeAt());
+        }
     }
 
     private @Nullable Backing backing() {
@@ -176,6 +192,13 @@ public final class MachineDriver implements Port {
             return effects;
         } else if (message instanceof MachineMessage.Hashed m) {
             return core.hashed(m.result());
+        } else if (message instanceof MachineMessage.StateHashed m) {
+            Objects.requireNonNull(stateHashes).ended(m.hash());
+        } else if (message instanceof MachineMessage.SendResults m) {
+            if (stateHashes != null) {
+                stateHashes.finish(m.deadline());
+            }
+            host.toLog(new LogMessage.ResultsSent());
         } else if (message instanceof MachineMessage.Unwatch m) {
             core.watches().leave(m.watcher());
         } else if (message instanceof SnapshotsMessage.Lost) {
@@ -215,7 +238,14 @@ public final class MachineDriver implements Port {
 
     @Override
     public void applied(long index) {
-        host.toLog(new LogMessage.Applied(index));
+        host.toLog(new LogMessage.Applied(index, results == null ? null : results.take()));
+        if (results != null && results.typesChanged() && !loggedChangedTypes) {
+            loggedChangedTypes = true;
+            host.log()
+                    .info(
+                            "[{} machine] the replay check skips some values (this release has changed their types)",
+                            replica.label());
+        }
     }
 
     @Override

@@ -35,6 +35,10 @@ public final class MemoryBudget {
         return new Part();
     }
 
+    int parts() {
+        return parts.get();
+    }
+
     boolean isFull() {
         return held.get() > bytesMax;
     }

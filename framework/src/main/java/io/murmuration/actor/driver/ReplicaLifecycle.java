@@ -422,10 +422,14 @@ public final class ReplicaLifecycle {
         }
     }
 
-    /** Waits until the replica has given up leadership, if it can, and has passed its commit index to the store. */
+    /**
+     * Waits until the replica has given up leadership, if it can, and has passed its commit index and results to the
+     * store.
+     */
     private void whileLeaving(GroupMessage message) {
         if (message instanceof GroupMessage.Relieved) {
-            actors().toLog(new LogMessage.NoteCommit());
+            long deadline = Deadline.after(actors().nanos(), electionTimeout().toNanos() / 2);
+            actors().toLog(new LogMessage.NoteCommit(deadline));
         } else if (message instanceof GroupMessage.CommitNoted || message instanceof GroupMessage.ShutdownTimeout) {
             finish();
         }
@@ -552,6 +556,14 @@ public final class ReplicaLifecycle {
     /** The index of an entry that the other member's state must include, or 0. */
     public long unfoldable() {
         return unfoldable;
+    }
+
+    /**
+     * The lowest index of a state that may replace this replica's. The results that a discarded state has produced must
+     * not be compared with a replay from another one.
+     */
+    public long seedIndex(Recovered journal) {
+        return reseeds ? Math.max(unfoldable, journal.metadata().results().last()) : unfoldable;
     }
 
     /** The feature level in the log. Thread-safe. */

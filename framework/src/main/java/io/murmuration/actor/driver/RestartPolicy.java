@@ -27,7 +27,7 @@ final class RestartPolicy {
      * @return a sentence, which does not name the actor if the application's fold or the table failed
      */
     static String words(String actor, Throwable cause) {
-        return cause instanceof FoldFailed || cause instanceof TableFailed
+        return cause instanceof FoldFailed || cause instanceof TableFailed || cause instanceof Diverged
                 ? String.valueOf(cause.getMessage())
                 : actor + " failed: " + cause;
     }

@@ -14,8 +14,8 @@ public class RecordSerializer extends SerializerWithStringManifest {
     /** Stored with each record, so it is not configurable. */
     public static final int IDENTIFIER = 7712;
 
-    static final FormatTable<StoreRecord> FORMATS =
-            new FormatTable<>("RecordSerializer", Stream.of(RecordFormats.records(), LineageFormat.records()));
+    static final FormatTable<StoreRecord> FORMATS = new FormatTable<>(
+            "RecordSerializer", Stream.of(RecordFormats.records(), LineageFormat.records(), ResultsFormat.records()));
 
     @Override
     public int identifier() {

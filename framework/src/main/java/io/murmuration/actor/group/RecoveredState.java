@@ -1,24 +1,35 @@
 package io.murmuration.actor.group;
 
+import com.typesafe.config.Config;
+import io.murmuration.GroupSettings;
 import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.replica.ReplicaContext;
+import io.murmuration.actor.replica.SnapshotCoder;
 import io.murmuration.actor.table.TableSnapshots;
+import io.murmuration.codec.GroupDigests;
 import io.murmuration.codec.InitialStates;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
+import io.murmuration.core.apply.ReplayOverride;
+import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.apply.Succession;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.StartingPoint;
+import io.murmuration.core.model.ValueDigests;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.machine.StateMachine;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +90,29 @@ record RecoveredState(
         };
         core.serveReadsFrom(point.recovered().commit());
         return core;
+    }
+
+    /** Makes a new Machine compare its replay with the journal's results, and report those of later entries. */
+    static void checkReplay(Machine<?> core, Recovered journal, GroupSettings settings, Config config) {
+        ValueDigests digests = GroupDigests.of(core.blueprint().codec());
+        NotedResults noted = journal.metadata().results();
+        if (settings.snapshotOverrides().contains(core.blueprint().group())) {
+            // The operator has accepted that a snapshot changes the state.
+            noted = new NotedResults(noted.ranges(), List.of());
+        }
+        if (digests != null) {
+            ResultTracker.attach(core, digests, noted, ReplayOverride.parse(config.getStringList(ReplayOverride.KEY)));
+        }
+    }
+
+    /** Creates what reads and writes a replica's snapshots. */
+    static SnapshotCoder coder(
+            ActorSystem<?> system, ReplicaContext replica, StateMachine<?> machine, Codec codec, Members founded) {
+        SnapshotCoder coder =
+                SnapshotCoder.of(replica, codec, machine.options(), succession(replica, machine, codec, founded));
+        return machine.options().entities()
+                ? coder.withTables(replica, machine.initial(), codec, NodeTables.of(system))
+                : coder;
     }
 
     /** Creates the function that derives the first state of a restored or recovered group. */

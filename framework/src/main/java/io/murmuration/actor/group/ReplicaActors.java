@@ -33,7 +33,6 @@ import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
-import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,7 +52,6 @@ import org.slf4j.Logger;
  * The actors of one run of a replica. It starts each when the {@link GroupDriver} gets that far: first the store, then
  * snapshots, then state machine, log and election. Used on the group actor's thread.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class ReplicaActors implements ReplicaLifecycle.Actors {
     private final GroupContext context;
     private final ReplicaLifecycle lifecycle;
@@ -130,16 +128,9 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 context.recorder());
         context.recorder().replicaStarts(id.id());
         Members founded = Objects.requireNonNull(lifecycle.driver()).journal().founded();
-        SnapshotCoder coder = SnapshotCoder.of(
-                replica,
-                context.codec(),
-                context.group().machine().options(),
-                RecoveredState.succession(replica, context.group().machine(), context.codec(), founded));
-        Object initial = context.group().machine().initial();
-        if (EntityState.in(initial) != null) {
-            coder = coder.withTables(replica, initial, context.codec(), NodeTables.of(actor.getSystem()));
-            tables = coder.tables();
-        }
+        SnapshotCoder coder =
+                RecoveredState.coder(actor.getSystem(), replica, context.group().machine(), context.codec(), founded);
+        tables = coder.tables();
         snapshots = watch(SnapshotsActor.spawn(actor, "snapshots-behind", replica, coder));
         snapshots.tell(
                 lifecycle.reseeds()
@@ -179,6 +170,11 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
         // Only the log gets the entries, so that it can free them.
         ReplicaContext lean = Objects.requireNonNull(replica).with(journal.withoutEntries());
         Machine<?> core = state.machine(lean, context.group().machine(), context.codec(), tables);
+        RecoveredState.checkReplay(
+                core,
+                journal,
+                context.settings(),
+                context.actor().getSystem().settings().config());
         MachineActivity activity = new MachineActivity(System::nanoTime);
         ActorRef<MachineMessage> machine = spawn(
                 activity.of(MachineActor.create(lean, core, effectRunner(), unreadableTable), core),
@@ -229,7 +225,10 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
         if (state.withoutState()) {
             // This must precede the first fence, with which the log announces a configuration that may be newer.
             all.snapshots()
-                    .tell(SnapshotsMessage.Seed.of(state.point().recovered(), lean.self(), lifecycle.unfoldable()));
+                    .tell(SnapshotsMessage.Seed.of(
+                            state.point().recovered(),
+                            lean.self(),
+                            lifecycle.seedIndex(state.point().recovered())));
         }
         all.election().tell(all);
         context.inbound().leadTo(all);

@@ -33,6 +33,7 @@ import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.codec.GroupCodec;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.apply.ReplayOverride;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.pekko.PekkoInternals;
@@ -227,6 +228,7 @@ public final class NodeRuntime {
 
     private <S> Replica<S> start(
             Group<S> group, GroupSettings settings, Codec codec, StartMode mode, Map<String, Replica<?>> running) {
+        ReplayOverride.parse(system.settings().config().getStringList(ReplayOverride.KEY));
         if (group.machine().options().entities()) {
             NodeTables.of(system).requireUsable(group.name(), settings);
         }

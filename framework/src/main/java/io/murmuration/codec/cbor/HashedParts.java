@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,22 @@ public final class HashedParts {
     /** The stored names of the fields of a class, sorted. */
     public List<String> fieldNames(Class<?> type) {
         return fieldsOf(mapper.constructType(type)).stream().map(Part::name).toList();
+    }
+
+    /** Describes what is hashed of a class, under the stored names and independently of the order of declarations. */
+    public String describe(Class<?> type) {
+        Set<String> members = new TreeSet<>();
+        if (type.isEnum()) {
+            Aliases.partsOf(type).forEach(constant -> members.add(aliases.stored(type, constant)));
+            return nameOf(type) + members;
+        }
+        List<Part> all = new ArrayList<>(fieldsOf(mapper.constructType(type)));
+        if (!type.isInterface() && HOLDERS.stream().noneMatch(holder -> holder.isAssignableFrom(type))) {
+            all.addAll(Objects.requireNonNullElse(of(UNKNOWN, type).parts(), List.of()));
+        }
+        all.forEach(part ->
+                members.add(part.name() + " " + aliases.storedIn(part.type().toCanonical())));
+        return nameOf(type) + members;
     }
 
     /** Whether a serializer that may not sort sets and maps writes a class or one of its fields. */
@@ -225,7 +242,7 @@ public final class HashedParts {
     }
 
     /** The fields of a generated message include caches that are not transient. The library may be relocated. */
-    private static boolean isProtobuf(Class<?> type) {
+    public static boolean isProtobuf(Class<?> type) {
         for (Class<?> at = type; at != null; at = at.getSuperclass()) {
             if (at.getName().endsWith(".AbstractMessageLite")) {
                 return true;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.RoundTrip;
 import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.HashSink;
+import io.murmuration.core.model.QuickHash;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -63,16 +65,21 @@ public final class ValueHasher {
     /** Whether order counts where it does for {@code equals}, instead of where a snapshot preserves it. */
     private final boolean asEquals;
     /** Unused digests. There is one for each level of nested unordered collections. */
-    private final Deque<Digest> spare = new ArrayDeque<>();
+    private final Deque<HashSink> spare = new ArrayDeque<>();
 
     /** Objects with {@code @JsonIdentityInfo} may form cycles, so each is hashed once, apart from its references. */
     private final Set<Object> identified = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    private final Deque<Consumer<Digest>> identifiedLeft = new ArrayDeque<>();
+    private final Deque<Consumer<HashSink>> identifiedLeft = new ArrayDeque<>();
     private boolean inReference;
 
     /** Whether numbers count by their value alone, and an optional as its content. */
     private boolean widens;
+
+    private final QuickHash quick = new QuickHash();
+
+    /** Null except in {@link #quickly}. */
+    private @Nullable Set<Class<?>> included;
 
     private ValueHasher(HashedParts parts, BooleanSupplier cancelled, boolean asEquals) {
         this.asEquals = asEquals;
@@ -110,24 +117,54 @@ public final class ValueHasher {
         return hash(hasher, value, declared, new Digest().text(name));
     }
 
-    private static byte[] hash(ValueHasher hasher, Object value, JavaType declared, Digest out) {
+    private static byte[] hash(ValueHasher hasher, Object value, JavaType declared, HashSink out) {
         // A state with its own serializer has no declared type, but that serializer restores its class.
         boolean subclass = declared.isJavaLangObject() && ContainerComparison.extendsJdkContainer(value.getClass());
         hasher.value(value, subclass ? TypeFactory.defaultInstance().constructType(value.getClass()) : declared, out);
-        long[] sum = new long[Digest.BYTES / Long.BYTES];
-        while (!hasher.identifiedLeft.isEmpty()) {
-            hasher.addTo(sum, hasher.identifiedLeft.remove());
-        }
-        Arrays.stream(sum).forEach(out::number);
+        hasher.identifiedObjects(out);
         return out.finish();
     }
 
-    private void value(@Nullable Object value, JavaType declared, Digest out) {
+    /** Creates a hasher for {@link #quickly}, which can be used again until it throws. */
+    public static ValueHasher reusable(HashedParts parts, BooleanSupplier cancelled) {
+        return new ValueHasher(parts, cancelled, false);
+    }
+
+    /** Like {@link #hash}, with a {@link QuickHash}. Of the classes outside the JDK, it reads only those given. */
+    public long quickly(@Nullable Object value, JavaType declared, Set<Class<?>> classes) {
+        included = classes;
+        value(value, declared, quick);
+        if (!identified.isEmpty()) {
+            identifiedObjects(quick);
+            identified.clear();
+        }
+        return quick.take();
+    }
+
+    private void identifiedObjects(HashSink out) {
+        long[] sum = newSum();
+        while (!identifiedLeft.isEmpty()) {
+            addTo(sum, identifiedLeft.remove());
+        }
+        Arrays.stream(sum).forEach(out::number);
+    }
+
+    private HashSink newSink() {
+        return included == null ? new Digest() : new QuickHash();
+    }
+
+    private long[] newSum() {
+        return new long[included == null ? Digest.BYTES / Long.BYTES : 1];
+    }
+
+    private void value(@Nullable Object value, JavaType declared, HashSink out) {
         if (cancelled.getAsBoolean()) {
             throw new CancellationException();
         }
         if (value == null) {
             out.octet(NULL);
+        } else if (value instanceof Record) {
+            object(value, declared, out);
         } else if (!(widens && widened(value, declared, out))
                 && !scalar(value, out)
                 && !container(value, declared, out)) {
@@ -135,7 +172,7 @@ public final class ValueHasher {
         }
     }
 
-    private boolean widened(Object value, JavaType declared, Digest out) {
+    private boolean widened(Object value, JavaType declared, HashSink out) {
         if (value instanceof Optional<?> optional) {
             value(optional.orElse(null), parts.argument(declared, Optional.class, 0), out);
         } else if (value instanceof OptionalInt number && number.isPresent()) {
@@ -161,7 +198,7 @@ public final class ValueHasher {
         return Double.isFinite(number) && Double.compare(number, -0.0) != 0;
     }
 
-    private static void decimal(BigDecimal number, Digest out) {
+    private static void decimal(BigDecimal number, HashSink out) {
         BigInteger digits = number.unscaledValue();
         if (number.scale() == 0 && digits.bitLength() < Long.SIZE) {
             out.octet(INTEGER).number(digits.longValue());
@@ -170,7 +207,7 @@ public final class ValueHasher {
         }
     }
 
-    private boolean scalar(Object value, Digest out) {
+    private boolean scalar(Object value, HashSink out) {
         if (value instanceof String text) {
             out.octet(TEXT).text(text);
         } else if (value instanceof Long
@@ -198,10 +235,8 @@ public final class ValueHasher {
         return true;
     }
 
-    private boolean container(Object value, JavaType declared, Digest out) {
-        if (value instanceof Record) {
-            return false;
-        } else if (value instanceof Map<?, ?> map) {
+    private boolean container(Object value, JavaType declared, HashSink out) {
+        if (value instanceof Map<?, ?> map) {
             JavaType key = parts.argument(declared, Map.class, 0);
             JavaType content = parts.argument(declared, Map.class, 1);
             elements(map.entrySet(), isOrdered(map, map.size(), declared), out, (entry, to) -> {
@@ -266,22 +301,22 @@ public final class ValueHasher {
                 && ContainerKind.ACCESS_ORDERED_MAP.equals(ContainerKind.exactly(container));
     }
 
-    private <E> void elements(Collection<E> all, boolean ordered, Digest out, BiConsumer<E, Digest> element) {
+    private <E> void elements(Collection<E> all, boolean ordered, HashSink out, BiConsumer<E, HashSink> element) {
         out.octet(ordered ? SEQUENCE : BAG).number(all.size());
         if (ordered) {
             all.forEach(each -> element.accept(each, out));
             return;
         }
         // A sum, because equal elements of a bag would cancel out in an exclusive or.
-        long[] sum = new long[Digest.BYTES / Long.BYTES];
+        long[] sum = newSum();
         all.forEach(each -> addTo(sum, to -> element.accept(each, to)));
         for (long part : sum) {
             out.number(part);
         }
     }
 
-    private void addTo(long[] sum, Consumer<Digest> element) {
-        Digest alone = spare.isEmpty() ? new Digest() : spare.pop();
+    private void addTo(long[] sum, Consumer<HashSink> element) {
+        HashSink alone = spare.isEmpty() ? newSink() : spare.pop();
         element.accept(alone);
         ByteBuffer hash = ByteBuffer.wrap(alone.finish());
         spare.push(alone);
@@ -291,14 +326,17 @@ public final class ValueHasher {
     }
 
     /** The fields that a declared subclass of a JDK collection adds, such as a capacity. */
-    private void ownFields(Object container, JavaType declared, Digest out) {
+    private void ownFields(Object container, JavaType declared, HashSink out) {
         Class<?> type = container.getClass();
         if (declared.hasRawClass(type) && ContainerComparison.extendsJdkContainer(type)) {
             fields(container, parts.fieldsOf(declared), out);
         }
     }
 
-    private void object(Object value, JavaType declared, Digest out) {
+    private void object(Object value, JavaType declared, HashSink out) {
+        if (included != null && !included.contains(value.getClass()) && !InstanceFields.isJdk(value.getClass())) {
+            return;
+        }
         HashedParts.Layout layout = parts.of(declared, value.getClass());
         out.octet(OBJECT).text(layout.name());
         List<HashedParts.Part> fields = layout.parts();
@@ -317,7 +355,7 @@ public final class ValueHasher {
     }
 
     /** Omits empty optionals as the encoding does, so that versions that differ in such a field hash alike. */
-    private void fields(Object owner, List<HashedParts.Part> fields, Digest out) {
+    private void fields(Object owner, List<HashedParts.Part> fields, HashSink out) {
         for (HashedParts.Part field : fields) {
             Object part = field.getter().apply(owner);
             // A command's null Optional is decoded as empty.

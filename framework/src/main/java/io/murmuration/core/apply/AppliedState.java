@@ -57,6 +57,7 @@ public final class AppliedState<S> {
     private Members members;
     private Sessions sessions;
     private ManagedTables managed = new ManagedTables(ManagedState.EMPTY);
+    private @Nullable ResultTracker results;
     private boolean enforcesBacklog;
     private SentCommands sent = SentCommands.UNCHECKED;
     private long ticks;
@@ -105,6 +106,9 @@ public final class AppliedState<S> {
         managed = new ManagedTables(image.managed());
         history.version(managed.version);
         sessions = new Sessions(bounds, image.sessions(), image.time().elapsedMillis());
+        if (results != null) {
+            results.restored();
+        }
     }
 
     @SuppressWarnings("unchecked") // a snapshot is installed only in the group that took it
@@ -162,6 +166,20 @@ public final class AppliedState<S> {
         return chain.shape() == OutcomeChain.MIXED
                 ? null
                 : new OutcomeHash(applied.index(), chain.shape(), chain.value());
+    }
+
+    void track(ResultTracker tracker) {
+        results = tracker;
+    }
+
+    /** Null unless this is the state of a replica with a journal. */
+    public @Nullable ResultTracker results() {
+        return results;
+    }
+
+    /** See {@link ResultTracker#isChecking}. */
+    boolean isUnchecked() {
+        return results != null && results.isChecking();
     }
 
     Sessions sessions() {
@@ -417,6 +435,9 @@ public final class AppliedState<S> {
         // The reply is not hashed, so a later release may add an upgrade command that does nothing for this version.
         chain.add(id, now, Kind.MEMBERS, 0);
         if (folded != null) {
+            if (results != null) {
+                results.upgraded(id.index(), folded.result());
+            }
             adopt(id, now, folded, null);
             managed.perform(folded.actions(), folded.meta(), chain, members.featureLevel());
         }
@@ -501,6 +522,9 @@ public final class AppliedState<S> {
     }
 
     private Reply commit(EntryId id, LogTime now, Folded<S> folded, @Nullable ReplyBatcher answers) {
+        if (results != null) {
+            results.folded(id.index(), folded.command(), folded.result());
+        }
         CommandResult executed = adopt(id, now, folded, answers);
         chain.add(id, now, executed.kind(), executed.digest());
         managed.perform(folded.actions(), folded.meta(), chain, members.featureLevel());

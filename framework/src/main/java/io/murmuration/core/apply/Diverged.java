@@ -1,9 +1,9 @@
 package io.murmuration.core.apply;
 
 /**
- * Signals that this replica's outcomes differ from those of a majority of the voters. The replica stops, because it
- * would return wrong results, and as leader it would return them to clients. The cause is a nondeterministic fold, or
- * corrupt memory or disk on this node.
+ * Signals that this replica's outcomes differ from those of a majority of the voters, or from its own before a restart.
+ * The replica stops, because it would return wrong results, and as leader it would return them to clients. The cause is
+ * a changed or nondeterministic fold, or corrupt memory or disk on this node.
  */
 public final class Diverged extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -279,7 +279,7 @@ public final class Machine<S> {
             return List.of();
         }
         pausedAt = applied().index();
-        return List.of(new Effect.TakePaused(appliedState.image()));
+        return List.of(new Effect.TakePaused(snapshotImage()));
     }
 
     /**
@@ -518,13 +518,20 @@ public final class Machine<S> {
             if (next == null || waitsForCopy()) {
                 return null;
             }
+            // A caller that still waits for a replayed entry retries, and gets the reply that its session holds.
+            boolean answering = next.answering() && !appliedState.isUnchecked();
             try {
-                appliedState.fold(next.entry(), next.answering() ? answers : null);
+                appliedState.fold(next.entry(), answering ? answers : null);
             } catch (FoldFailed | TableFailed failure) {
                 return failure;
             }
             backlog.remove();
             trigger.folded(next.entry().size());
+            ResultTracker results = appliedState.results();
+            Diverged rewritten = results == null ? null : results.applied(trigger, notices);
+            if (rewritten != null) {
+                return rewritten;
+            }
             if (next.entry().index() % hashEvery == 0) {
                 Diverged diverged = compare(notices);
                 if (diverged != null) {
@@ -541,7 +548,7 @@ public final class Machine<S> {
 
     private @Nullable Diverged compare(List<Effect> notices) {
         OutcomeHash hash = appliedState.hash();
-        if (hash == null) {
+        if (hash == null || appliedState.isUnchecked()) {
             divergence.passed(applied().index());
             return null;
         }
@@ -567,9 +574,21 @@ public final class Machine<S> {
     }
 
     private List<Effect> takeIfDue(List<Effect> effects) {
+        ResultTracker results = appliedState.results();
+        if (results != null && !results.allowsSnapshot()) {
+            return effects;
+        }
         if (hasState && trigger.begins(applied().index())) {
-            effects.add(new Effect.Take(appliedState.image()));
+            effects.add(new Effect.Take(snapshotImage()));
         }
         return effects;
+    }
+
+    private Image<S> snapshotImage() {
+        ResultTracker results = appliedState.results();
+        if (results != null) {
+            results.snapshotTaken();
+        }
+        return appliedState.image();
     }
 }

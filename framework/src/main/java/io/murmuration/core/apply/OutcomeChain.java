@@ -1,5 +1,7 @@
 package io.murmuration.core.apply;
 
+import static io.murmuration.core.model.QuickHash.mix;
+
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.EntryId;
 import java.util.zip.CRC32C;
@@ -131,12 +133,5 @@ final class OutcomeChain {
         crc.reset();
         crc.update(bytes, 0, bytes.length);
         return (long) bytes.length << 32 | crc.getValue();
-    }
-
-    /** Bijective in each argument, so that changing one input always changes the result. Order matters. */
-    private static long mix(long hash, long word) {
-        long mixed = (hash ^ word) * 0x9E3779B97F4A7C15L;
-        mixed = (mixed ^ mixed >>> 32) * 0xD6E8FEB86659FD93L;
-        return mixed ^ mixed >>> 32;
     }
 }

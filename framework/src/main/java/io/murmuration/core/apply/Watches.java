@@ -93,6 +93,9 @@ public final class Watches {
     }
 
     private @Nullable Told answer(Question question) {
+        if (appliedState.isUnchecked()) {
+            return null;
+        }
         if (question instanceof Question.Changes changes) {
             return changes(changes.from());
         }

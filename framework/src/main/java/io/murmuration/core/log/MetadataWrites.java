@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides when the commit index and the lineage are stored. They share a write with entries, so that they cost no fsync
- * of their own; the commit index is written alone only after the log has been idle for T. Not thread-safe.
+ * Decides when the commit index, the Machine's results and the lineage are stored. They share a write with entries, so
+ * that they cost no fsync of their own; the first two are written alone only after the log has been idle for T. Not
+ * thread-safe.
  */
 final class MetadataWrites {
 
@@ -17,6 +18,7 @@ final class MetadataWrites {
     private static final int NOTES_PER_TIMEOUT = 10;
 
     private final LogState state;
+    private final PendingResults results = new PendingResults();
     private Lineage storedLineage;
     private long storedCommit;
     private long nextNoteAt = Deadline.NEVER;
@@ -39,13 +41,14 @@ final class MetadataWrites {
     /** The records to write before entries that have just been appended in memory. */
     List<StoreRecord> beforeEntries(long now) {
         idleAt = Deadline.after(now, timeout());
-        boolean commitDue = isCommitAhead() && Deadline.due(nextNoteAt, now);
+        boolean commitDue = hasUnwritten() && Deadline.due(nextNoteAt, now);
         boolean lineageDue = state.hasLineage() && !state.forks().lineage().equals(storedLineage);
         if (!commitDue && !lineageDue) {
             return List.of();
         }
         List<StoreRecord> records = new ArrayList<>(2);
         if (commitDue) {
+            results.drainTo(records);
             records.add(commitRecord(now));
         }
         if (lineageDue) {
@@ -60,19 +63,25 @@ final class MetadataWrites {
     }
 
     long wakeAt() {
-        return isCommitAhead() && state.durability().isIdle() ? idleAt : Deadline.NEVER;
+        return hasUnwritten() && state.durability().isIdle() ? idleAt : Deadline.NEVER;
     }
 
-    /** Writes the commit index alone, if it has advanced. */
+    /** Writes the commit index and the results without entries, if either has advanced. */
     void flush(long now) {
-        if (isCommitAhead()) {
+        if (hasUnwritten()) {
             idleAt = Deadline.after(now, timeout());
-            state.emit(new Effect.Write(state.durability().note(now), commitRecord(now)));
+            List<StoreRecord> preceding = new ArrayList<>();
+            results.drainTo(preceding);
+            state.emit(new Effect.Write(state.durability().note(now), commitRecord(now), preceding));
         }
     }
 
-    private boolean isCommitAhead() {
-        return state.commit() > storedCommit && state.hasLineage();
+    PendingResults results() {
+        return results;
+    }
+
+    private boolean hasUnwritten() {
+        return (state.commit() > storedCommit && state.hasLineage()) || !results.isEmpty();
     }
 
     private StoreRecord commitRecord(long now) {

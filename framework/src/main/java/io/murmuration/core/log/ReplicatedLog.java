@@ -20,6 +20,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.SortedMap;
@@ -319,6 +320,16 @@ public final class ReplicatedLog {
     public List<Effect> noteCommit(long now) {
         state.metadata().flush(now);
         return state.takeEffects();
+    }
+
+    /** Stores the results of applied entries with the next commit index. A range never extends across a snapshot. */
+    public void noteResults(StoreRecord.ResultsNoted range, boolean followsSnapshot) {
+        state.metadata().results().add(range, followsSnapshot);
+    }
+
+    /** Stores the hash of the state with the next commit index. */
+    public void noteState(StoreRecord.StateNoted hash) {
+        state.metadata().results().add(hash);
     }
 
     /** Answers Election's health probe. */

@@ -6,7 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.UUID;
 
 /** Computes the SHA-256 of a sequence of values in constant memory. Lengths are included. Not thread-safe. */
-public final class Digest {
+public final class Digest implements HashSink {
     /** The length of a result. */
     public static final int BYTES = 32;
 
@@ -23,12 +23,14 @@ public final class Digest {
     }
 
     /** Adds the lowest eight bits of a number. */
+    @Override
     public Digest octet(int value) {
         room(1).put((byte) value);
         return this;
     }
 
     /** Adds a number. */
+    @Override
     public Digest number(long value) {
         room(Long.BYTES).putLong(value);
         return this;
@@ -40,6 +42,7 @@ public final class Digest {
     }
 
     /** Adds a text as UTF-16, which preserves unpaired surrogates. */
+    @Override
     public Digest text(String value) {
         number(value.length());
         for (int i = 0; i < value.length(); i++) {
@@ -49,6 +52,7 @@ public final class Digest {
     }
 
     /** Adds an array. */
+    @Override
     public Digest bytes(byte[] value) {
         number(value.length);
         flush();
@@ -57,6 +61,7 @@ public final class Digest {
     }
 
     /** Returns the result, and starts again with an empty sequence. */
+    @Override
     public byte[] finish() {
         flush();
         return sha.digest();

@@ -79,7 +79,8 @@ public record Recovered(
      * @return a copy without entries
      */
     public Recovered withoutEntries() {
-        return new Recovered(incarnation, group, ballot, base, founded, baseMembers, List.of(), metadata);
+        return new Recovered(
+                incarnation, group, ballot, base, founded, baseMembers, List.of(), metadata.withoutResults());
     }
 
     /** {@return the last entry of the log} */

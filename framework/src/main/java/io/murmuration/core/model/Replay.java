@@ -9,6 +9,8 @@ import io.murmuration.core.model.StoreRecord.Prepared;
 import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,8 @@ public final class Replay {
     private @Nullable Halt halt;
     private StoreRecord.@Nullable Erased erased;
     private @Nullable RestorePoint restored;
+    private final List<StoreRecord.ResultsNoted> results = new ArrayList<>();
+    private final Map<Long, StoreRecord.StateNoted> statesByShape = new TreeMap<>();
 
     /**
      * Processes the next journal record.
@@ -60,6 +64,10 @@ public final class Replay {
             keep(installed.kept());
         } else if (record instanceof StoreRecord.CommitNoted noted) {
             commit = Math.max(commit, noted.index());
+        } else if (record instanceof StoreRecord.ResultsNoted noted) {
+            results.add(noted);
+        } else if (record instanceof StoreRecord.StateNoted noted) {
+            statesByShape.put(noted.shape(), noted);
         } else if (record instanceof StoreRecord.LineageNoted noted) {
             lineage = noted.lineage();
         } else if (record instanceof StoreRecord.HaltSet set) {
@@ -95,7 +103,12 @@ public final class Replay {
         require(
                 commit <= end.index(),
                 () -> "The journal ends at " + end + ", but is committed up to " + commit + ": records are missing.");
-        ReplicaMetadata metadata = new ReplicaMetadata(commit, lineage, halt, erased, restored);
+        NotedResults noted = new NotedResults(
+                results.stream().filter(range -> range.last() > base.index()).toList(),
+                statesByShape.values().stream()
+                        .filter(state -> state.index() > base.index())
+                        .toList());
+        ReplicaMetadata metadata = new ReplicaMetadata(commit, lineage, halt, erased, restored, noted);
         return new Recovered(incarnation, group, ballot, base, initialMembers, baseMembers, entries, metadata);
     }
 
@@ -113,6 +126,8 @@ public final class Replay {
         halt = null;
         erased = tombstone;
         restored = null;
+        results.clear();
+        statesByShape.clear();
     }
 
     /** Replaces the log from the first of these entries on. This is how the journal records a truncation. */

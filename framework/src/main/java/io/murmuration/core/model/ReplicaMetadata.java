@@ -10,14 +10,30 @@ import org.jspecify.annotations.Nullable;
  * @param halt why the replica must not run, or null
  * @param erased the tombstone of an earlier replica with this name, or null
  * @param restored the backup that was restored on this node, or null
+ * @param results what the committed entries returned when they were first applied
  */
 public record ReplicaMetadata(
         long commit,
         Lineage lineage,
         @Nullable Halt halt,
         StoreRecord.@Nullable Erased erased,
-        @Nullable RestorePoint restored) {
+        @Nullable RestorePoint restored,
+        NotedResults results) {
 
     /** The value for a journal without metadata. */
     public static final ReplicaMetadata NONE = new ReplicaMetadata(0, Lineage.EMPTY, null, null, null);
+
+    /** Creates metadata without results. */
+    public ReplicaMetadata(
+            long commit,
+            Lineage lineage,
+            @Nullable Halt halt,
+            StoreRecord.@Nullable Erased erased,
+            @Nullable RestorePoint restored) {
+        this(commit, lineage, halt, erased, restored, NotedResults.NONE);
+    }
+
+    ReplicaMetadata withoutResults() {
+        return new ReplicaMetadata(commit, lineage, halt, erased, restored);
+    }
 }

@@ -1,6 +1,7 @@
 package io.murmuration.core.model;
 
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -99,6 +100,32 @@ public sealed interface StoreRecord {
      * @param index the index
      */
     record CommitNoted(long index) implements StoreRecord {}
+
+    /**
+     * What the folds of a range of committed entries returned on this replica. Each digest is a sum over the entries.
+     *
+     * @param first the index of the first entry
+     * @param last the index of the last entry
+     * @param decisions the digest of acceptances and rejections, the keys of actions and the delays of timers
+     * @param values the digests of replies, actions and entities, by the fingerprint of their types
+     * @since 0.4.0
+     */
+    record ResultsNoted(long first, long last, long decisions, Map<Long, Long> values) implements StoreRecord {
+        /** Copies the map. */
+        public ResultsNoted {
+            values = Map.copyOf(values);
+        }
+    }
+
+    /**
+     * The hash of this replica's state after a committed entry, unless that state is a table of entities.
+     *
+     * @param index the entry's index
+     * @param shape the fingerprint of the state's types
+     * @param hash the hash
+     * @since 0.4.0
+     */
+    record StateNoted(long index, long shape, long hash) implements StoreRecord {}
 
     /**
      * The known leaderships. Repeated before each base, so that an old copy never blocks the deletion of records.

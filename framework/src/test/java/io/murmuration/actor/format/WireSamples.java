@@ -339,6 +339,8 @@ public final class WireSamples {
         StoreRecord.Base activated = new StoreRecord.Base(GROUP, N1.incarnation(), THREE, ACTIVATED, cast, last);
         records.put("PrefixDropped after an activation", new StoreRecord.PrefixDropped(activated));
         records.put("SnapshotInstalled after an activation", new StoreRecord.SnapshotInstalled(activated, null));
+        records.put("ResultsNoted", new StoreRecord.ResultsNoted(7, LARGE, -3, Map.of(-5L, 11L, LARGE, -1L)));
+        records.put("StateNoted", new StoreRecord.StateNoted(LARGE, -5, Long.MIN_VALUE));
         records.put("CommitNoted", new StoreRecord.CommitNoted(LARGE));
         records.put("LineageNoted", new StoreRecord.LineageNoted(LINEAGE));
         records.put("HaltSet after a fork", new StoreRecord.HaltSet(FORK));

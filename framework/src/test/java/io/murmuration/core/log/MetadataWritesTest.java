@@ -15,6 +15,7 @@ import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.JournalPrefix;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The commit index and the lineage are stored without an fsync per command. */
@@ -65,6 +66,42 @@ class MetadataWritesTest {
 
         log.written(write, T);
         assertThat(one(log.pulse(), Effect.LogPulse.class).writing()).isFalse();
+    }
+
+    @Test
+    void resultsShareTheWritesOfTheCommitIndex() {
+        List<Effect> effects = new ArrayList<>();
+        for (int number = 1; number <= 100; number++) {
+            effects.addAll(command(number, number * T / 100));
+            log.noteResults(results(number + 1, number + 1, 1), false);
+        }
+
+        assertThat(all(effects, Effect.Write.class)).hasSize(100);
+        assertThat(written(effects)).contains(results(2, 11, 10), results(12, 21, 10));
+    }
+
+    @Test
+    void aRangeOfResultsEndsAtASnapshotAndAtAGap() {
+        log.noteResults(results(1, 2, 1), false);
+        log.noteResults(results(3, 3, 2), false);
+        log.noteResults(results(4, 4, 4), true);
+        log.noteResults(results(7, 7, 8), false);
+
+        assertThat(written(log.noteCommit(1))).startsWith(results(1, 3, 3), results(4, 4, 4), results(7, 7, 8));
+    }
+
+    @Test
+    void anIdleLogWritesResultsThatArriveAfterTheCommitIndex() {
+        command(1, 0);
+        log.written(one(log.wake(T), Effect.Write.class).sequence(), T);
+
+        log.noteResults(results(1, 2, 1), false);
+
+        assertThat(written(log.wake(2 * T))).containsExactly(results(1, 2, 1), new StoreRecord.CommitNoted(2));
+    }
+
+    private static StoreRecord.ResultsNoted results(long first, long last, long sum) {
+        return new StoreRecord.ResultsNoted(first, last, sum, Map.of(7L, -sum));
     }
 
     @Test

@@ -38,7 +38,8 @@ public final class ShardGroups {
         this.handlers = Map.copyOf(all);
     }
 
-    private static <S> IntFunction<StateMachine<?>> machinesOf(ShardedGroup<S> definition) {
+    /** The state machine of each shard. */
+    public static <S> IntFunction<StateMachine<?>> machinesOf(ShardedGroup<S> definition) {
         StateMachine<ShardState<S>> first = ShardMachine.of(definition);
         return shard -> ShardMachine.numbered(first, shard);
     }

@@ -39,6 +39,8 @@ final class Mutants {
         all.addAll(ImageMutants.image());
         all.addAll(ImageMutants.expiry());
         all.addAll(ImageMutants.agreement());
+        all.addAll(ReplayMutants.falseAlarms());
+        all.addAll(ReplayMutants.missedChanges());
         all.addAll(OtherMutants.gateway());
         all.addAll(GroupMutants.among());
         all.addAll(GroupMutants.batching());

@@ -53,6 +53,15 @@ public final class RowTable implements EntityTable {
         }
     }
 
+    /**
+     * What a fold has stored under a key, even if that changed nothing.
+     *
+     * @param entity null if the key has none
+     * @param earlier the previous write of the same fold
+     */
+    public record Write(
+            String key, @Nullable Object entity, @Nullable Write earlier) {}
+
     private final Context context;
     private final KeyTree<byte[]> tree;
     private final long size;
@@ -62,7 +71,21 @@ public final class RowTable implements EntityTable {
     /** The log index of the last command that was folded into it. */
     private final long index;
 
+    private final @Nullable Write write;
+
     private RowTable(Context context, KeyTree<byte[]> tree, long size, long rowBytes, Footprint footprint, long index) {
+        this(context, tree, size, rowBytes, footprint, index, null);
+    }
+
+    private RowTable(
+            Context context,
+            KeyTree<byte[]> tree,
+            long size,
+            long rowBytes,
+            Footprint footprint,
+            long index,
+            @Nullable Write write) {
+        this.write = write;
         this.context = context;
         this.tree = tree;
         this.size = size;
@@ -183,9 +206,18 @@ public final class RowTable implements EntityTable {
             @Override
             public EntityTable with(@Nullable Object entity, long at) {
                 byte[] next = entity == null ? Row.DELETED : encode(text, entity);
-                return changed(key, value, change, next, at).trimmed();
+                return changed(key, value, change, next, at).trimmed().after(new Write(text, entity, writeAt(at)));
             }
         };
+    }
+
+    private RowTable after(Write last) {
+        return new RowTable(context, tree, size, rowBytes, footprint, index, last);
+    }
+
+    /** The last write of the fold at a log index, if it has returned this table; otherwise null. */
+    public @Nullable Write writeAt(long at) {
+        return at == index ? write : null;
     }
 
     private byte[] stored(byte[] key) {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.codec.GroupDigests;
 import io.murmuration.core.apply.SentCommands;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
@@ -10,6 +11,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.ValueDigests;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.Reordered;
@@ -20,6 +22,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -97,6 +100,10 @@ public final class SimCodec implements Codec {
     public void simulate(boolean marksCommands, boolean pausesSnapshots) {
         upgrading = marksCommands;
         mutable = pausesSnapshots;
+    }
+
+    ValueDigests digests() {
+        return Objects.requireNonNullElseGet(GroupDigests.of(production), SimDigests::new);
     }
 
     /** Adds this many bytes to the size of each later command. */

@@ -257,6 +257,10 @@ public final class SimNode {
         return running(lifecycle).unfoldable();
     }
 
+    long seedIndex(Recovered journal) {
+        return running(lifecycle).seedIndex(journal);
+    }
+
     /** Whether the replica ignores its own state until it has another member's. */
     boolean reseeds() {
         return lifecycle != null && lifecycle.reseeds();

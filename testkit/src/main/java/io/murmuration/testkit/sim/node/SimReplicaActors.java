@@ -13,6 +13,7 @@ import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.log.Capabilities;
 import io.murmuration.core.log.LogSettings;
@@ -103,7 +104,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         if (point.state() == StartingPoint.State.LOST) {
             log.machineWithoutState();
             firstMessages.put(
-                    ActorKind.SNAPSHOTS, SnapshotsMessage.Seed.of(journal, replica.self(), node.unfoldable()));
+                    ActorKind.SNAPSHOTS, SnapshotsMessage.Seed.of(journal, replica.self(), node.seedIndex(journal)));
         }
         firstMessages.put(ActorKind.MACHINE, new Message.Start());
         firstMessages.put(ActorKind.ELECTION, new Message.Start());
@@ -152,6 +153,11 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
             case LOST -> Machine.withoutState(blueprint);
         };
         core.serveReadsFrom(point.recovered().commit());
+        ResultTracker.attach(
+                core,
+                node.group().codec().digests(),
+                point.recovered().metadata().results(),
+                List.of());
         return core;
     }
 

@@ -1,0 +1,73 @@
+package io.murmuration.codec;
+
+import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.codec.cbor.ValueHasher;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.ValueDigests;
+import io.murmuration.machine.spi.Relayed;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Hashes the values of one replica by their contents, so that neither Jackson nor hash order affects the result. */
+public final class GroupDigests implements ValueDigests {
+    private final ValueForms forms;
+    private ValueHasher hasher;
+
+    private GroupDigests(ValueForms forms) {
+        this.forms = forms;
+        this.hasher = ValueHasher.reusable(forms.parts, () -> false);
+    }
+
+    /** The digests for a codec from {@link GroupCodec#forGroup}; null for any other. */
+    public static @Nullable ValueDigests of(@Nullable Codec codec) {
+        return codec instanceof GroupCodec group ? new GroupDigests(group.valueForms()) : null;
+    }
+
+    @Override
+    public @Nullable Form ofReply(Object command) {
+        return forms.replies.get(SealedTypes.classOf(command));
+    }
+
+    @Override
+    public @Nullable Form ofAction(Object value) {
+        return value instanceof Relayed<?> carrier
+                ? forms.relayed.get(SealedTypes.classOf(Objects.requireNonNull(carrier.command())))
+                : forms.actions.get(SealedTypes.classOf(value));
+    }
+
+    @Override
+    public @Nullable Form ofState() {
+        return forms.state;
+    }
+
+    @Override
+    public @Nullable Form withShape(long shape) {
+        return forms.byShape.get(shape);
+    }
+
+    @Override
+    public long hash(Form form, @Nullable Object value) {
+        try {
+            return hash(hasher, (ValueForms.Form) form, value);
+        } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError unreadable) {
+            hasher = ValueHasher.reusable(forms.parts, () -> false);
+            return 0;
+        }
+    }
+
+    @Override
+    public OptionalLong hashState(Object state, BooleanSupplier cancelled) {
+        ValueForms.Form form = Objects.requireNonNull(forms.state);
+        try {
+            return OptionalLong.of(hash(ValueHasher.reusable(forms.parts, cancelled), form, state));
+        } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError cancelledOrUnreadable) {
+            return OptionalLong.empty();
+        }
+    }
+
+    private static long hash(ValueHasher hasher, ValueForms.Form form, @Nullable Object value) {
+        return hasher.quickly(value, form.declared(), form.classes());
+    }
+}

@@ -1,0 +1,176 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.NotedResults;
+import io.murmuration.core.model.StoreRecord.ResultsNoted;
+import io.murmuration.core.model.StoreRecord.StateNoted;
+import io.murmuration.core.model.ValueDigests;
+import io.murmuration.machine.Applied;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows what a {@link Machine}'s folds return. It passes entries that the journal has results for to the
+ * {@link ReplayCheck}, and collects the results of all later ones for the journal. Not thread-safe.
+ */
+public final class ResultTracker {
+    private static final long NONE = 0;
+
+    private final AppliedState<?> state;
+    private final ValueDigests digests;
+    private final ResultSums sums;
+    private final ReplayCheck check;
+
+    /** The first index of the results that have not been taken. */
+    private long first = NONE;
+
+    private boolean followsSnapshot;
+    private long snapshotAt;
+    private long foldedAt = NONE;
+
+    /**
+     * Results for the journal.
+     *
+     * @param followsSnapshot whether a replay may begin at its first entry, so that it must not extend an earlier range
+     */
+    public record Range(ResultsNoted results, boolean followsSnapshot) {}
+
+    /** Starts to track a Machine that has applied nothing yet. */
+    public static ResultTracker attach(
+            Machine<?> machine, ValueDigests digests, NotedResults noted, List<ReplayOverride> overrides) {
+        long start = machine.applied().index();
+        ResultTracker tracker = new ResultTracker(
+                machine.appliedState(),
+                digests,
+                new ReplayCheck(machine.blueprint().group(), digests, noted, overrides, start));
+        machine.appliedState().track(tracker);
+        return tracker;
+    }
+
+    private ResultTracker(AppliedState<?> state, ValueDigests digests, ReplayCheck check) {
+        this.state = state;
+        this.digests = digests;
+        this.sums = new ResultSums(digests);
+        this.check = check;
+    }
+
+    /** Whether the state may still turn out to be rewritten. Nothing of it may leave the replica until then. */
+    boolean isChecking() {
+        return state.applied().index() < check.last();
+    }
+
+    /** A snapshot would make a rewritten state permanent. A table that has filled its heap cannot wait for the end. */
+    boolean allowsSnapshot() {
+        if (!isChecking()) {
+            return true;
+        }
+        RowTable table = state.table();
+        return table != null
+                && table.isFull()
+                && check.hasPassed(state.applied().index());
+    }
+
+    private boolean isActive() {
+        return state.members().featureLevel() >= FeatureLevel.CHECKED_REPLAY;
+    }
+
+    void folded(long index, Object command, Applied<?, ?> result) {
+        foldedAt = index;
+        if (isActive()) {
+            sums.folded(index, command, result);
+        }
+        if (isChecking()) {
+            check.folded(command);
+        }
+    }
+
+    /** Only the actions count, so that a later release may add an upgrade command that does nothing for a version. */
+    void upgraded(long index, Applied<?, ?> result) {
+        foldedAt = index;
+        if (isActive()) {
+            sums.actions(index, result.actions());
+        }
+    }
+
+    /** Called after each entry. Returns why the replica must stop, or null. */
+    @Nullable
+    Diverged applied(SnapshotTrigger trigger, List<Effect> notices) {
+        long index = state.applied().index();
+        if (index > check.last()) {
+            if (first == NONE && isActive()) {
+                first = index;
+                followsSnapshot = snapshotAt == index - 1;
+            }
+            return null;
+        }
+        Diverged changed = check.applied(index, sums, state.state());
+        if (changed == null && index == check.last() && check.overridden()) {
+            trigger.want();
+            notices.add(new Effect.Warn("Entries up to " + index + " were replayed with changed results, as "
+                    + ReplayOverride.KEY + " allows. A snapshot now makes that permanent. Remove the setting"
+                    + " afterwards, and run \"murmuration verify\"."));
+        }
+        return changed;
+    }
+
+    void snapshotTaken() {
+        snapshotAt = state.applied().index();
+    }
+
+    void restored() {
+        check.startAt(state.applied().index());
+        sums.clear();
+        first = NONE;
+        foldedAt = NONE;
+    }
+
+    /** Returns the results since the last call, or null if there are none. Must be called after every slice. */
+    public @Nullable Range take() {
+        if (first == NONE) {
+            return null;
+        }
+        Range range = new Range(sums.take(first, state.applied().index()), followsSnapshot);
+        first = NONE;
+        return range;
+    }
+
+    /** Whether there is a plain state whose hash may be noted, and a fold has run after an index. */
+    public boolean hasStateAfter(long index) {
+        return foldedAt > index && !isChecking() && isActive() && state.table() == null && digests.ofState() != null;
+    }
+
+    /** Hashes a plain state that no thread modifies; null if that is cancelled or fails. Thread-safe. */
+    public @Nullable StateNoted hashState(long index, Object plain, BooleanSupplier cancelled) {
+        OptionalLong hash = digests.hashState(plain, cancelled);
+        long shape = Objects.requireNonNull(digests.ofState()).shape();
+        return hash.isEmpty() ? null : new StateNoted(index, shape, hash.getAsLong());
+    }
+
+    /**
+     * Applies a committed entry directly to the state, for a tool that runs no replica.
+     *
+     * @throws Diverged if its results have changed
+     */
+    public void replay(Entry entry) {
+        state.fold(entry, null);
+        Diverged changed = check.applied(entry.index(), sums, state.state());
+        if (changed != null) {
+            throw changed;
+        }
+    }
+
+    /** How many replayed folds have been compared. */
+    public long compared() {
+        return check.compared();
+    }
+
+    /** Whether the check has skipped values, because their types differ in this build. */
+    public boolean typesChanged() {
+        return check.typesChanged();
+    }
+}

@@ -1,0 +1,253 @@
+package io.murmuration.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.Group;
+import io.murmuration.GroupClient;
+import io.murmuration.Replica;
+import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.persistence.JournalInspection;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.ShardedService;
+import io.murmuration.testkit.ReplayTestKit;
+import io.murmuration.testkit.jvm.JvmChild;
+import io.murmuration.testkit.jvm.JvmCluster;
+import io.murmuration.testkit.jvm.JvmNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes restart with a changed fold, and each way out that their message names is taken. */
+@Tag("extended")
+@Tag("parallel")
+final class ChangedFoldIT {
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final String ALARM = "gives other results";
+
+    @TempDir
+    Path folder;
+
+    sealed interface Change {
+        String account();
+    }
+
+    record Credit(String account, long amount) implements Change, Command<Void> {}
+
+    record Transfer(String account, String to, long amount) implements Change, Command<Void> {}
+
+    record Balance(String account) implements Query<Long> {}
+
+    record Book(List<Long> balances) {}
+
+    /** A release that debits only a part of each transfer. No reply shows that. */
+    private static StateMachine<Entities<Long>> wallets(long divisor) {
+        return Entities.startingFrom(0L, Change.class, Change::account)
+                .on(Credit.class, (balance, credit, meta) -> Applied.of(balance + credit.amount()))
+                .on(
+                        Transfer.class,
+                        (balance, transfer, meta) -> Applied.of(balance - transfer.amount() / divisor)
+                                .emit(transfer.to(), new Credit(transfer.to(), transfer.amount())))
+                .answering(Balance.class, Balance::account, (balance, query) -> balance)
+                .emitting(Credit.class)
+                .build(Balance.class);
+    }
+
+    /** A plain state of this many balances, each of which is the sum of all credits and their bonuses. */
+    private static Group<Book> book(String name, int size, LongSupplier bonus) {
+        return Group.of(
+                name,
+                StateMachine.startingFrom(new Book(List.of(0L)))
+                        .on(
+                                Credit.class,
+                                (book, credit, meta) -> Applied.of(new Book(Collections.nCopies(
+                                        size, book.balances().get(0) + credit.amount() + bonus.getAsLong()))))
+                        .covering(Credit.class));
+    }
+
+    @Test
+    void entitiesOnDiskStopUntilTheChangeIsAccepted() {
+        Group<?> first = Group.of("wallets", wallets(1));
+        Group<?> changed = Group.of("wallets", wallets(2));
+        try (LocalCluster cluster = new LocalCluster(folder, 1)) {
+            Replica<?> replica = cluster.start(1, "disk").start(first);
+            join(replica.ask(new Credit("a", 100), LONG));
+            join(replica.admin().snapshot(LONG));
+            transfer(replica);
+            cluster.stop(1);
+            assertThat(ReplayTestKit.check(cluster.dataDirectory(1), first).commands())
+                    .isEqualTo(2);
+            assertThatThrownBy(() -> ReplayTestKit.check(cluster.dataDirectory(1), changed))
+                    .hasMessageContainingAll(ALARM, "the entities", "Transfer");
+
+            Replica<?> stopped = cluster.start(1, "disk").start(changed);
+            String range = alarmOf(stopped).replaceAll("(?s).*\\[\"(wallets:.*)\"].*", "$1");
+            assertThatThrownBy(() -> join(stopped.query(new Balance("a"), Duration.ofMillis(200))))
+                    .hasMessageContaining(ALARM);
+            cluster.stop(1);
+
+            Replica<?> accepted = cluster.start(1, "disk", "-Dmurmuration.accept-changed-replay.0=" + range)
+                    .start(changed);
+            assertThat(join(accepted.query(new Balance("a"), LONG))).isEqualTo(70);
+            long end = Long.parseLong(range.substring(range.indexOf('-') + 1));
+            await().atMost(LONG).until(() -> join(accepted.status()).snapshot() >= end);
+            cluster.stop(1);
+            assertThatThrownBy(() -> ReplayTestKit.check(cluster.dataDirectory(1), changed))
+                    .hasMessageContaining("nothing to compare");
+        }
+    }
+
+    @Test
+    void aShardKeepsItsDataUntilTheRollback() {
+        ShardedGroup<Entities<Long>> wallets =
+                ShardedGroup.of("wallets", wallets(1), ShardSettings.ofShards(2).withReplicationFactor(1));
+        ShardedGroup<Entities<Long>> changed = wallets.withMachine(wallets(2));
+        try (LocalCluster cluster = new LocalCluster(folder, 1)) {
+            ShardedService service = cluster.start(1, "heap").start(wallets);
+            join(service.ask(new Credit("a", 100), LONG));
+            transfer(service);
+            cluster.stop(1);
+            Path dataDirectory = cluster.dataDirectory(1);
+            // sample replay begins
+            ReplayTestKit.Result result = ReplayTestKit.check(dataDirectory, wallets);
+            assertThat(result.typesChanged()).isFalse();
+            // sample replay ends
+            assertThatThrownBy(() -> ReplayTestKit.check(dataDirectory, changed))
+                    .hasMessageContaining(ALARM);
+            assertThatThrownBy(() -> ReplayTestKit.check(dataDirectory, Group.of("other", wallets(1))))
+                    .hasMessageContaining("no replica of \"other\"");
+
+            ShardedService stopped = cluster.start(1, "heap").start(changed);
+            await().atMost(LONG)
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> join(stopped.query(new Balance("a"), Duration.ofMillis(300))))
+                            .hasMessageContaining(ALARM));
+            cluster.stop(1);
+
+            assertThat(join(cluster.start(1, "heap").start(wallets).query(new Balance("a"), LONG)))
+                    .isEqualTo(40);
+        }
+    }
+
+    @Test
+    void aNondeterministicFoldIsRepairedOneNodeAtATime() {
+        Group<Book> fixed = book("book", 1, () -> 0);
+        List<Replica<Book>> replicas = new ArrayList<>();
+        try (LocalCluster cluster = new LocalCluster(folder, 3)) {
+            for (int n = 1; n <= 3; n++) {
+                replicas.add(cluster.start(n, "heap").start(book("book", 1, System::nanoTime)));
+            }
+            await().atMost(LONG).until(() -> join(replicas.get(0).status()).featureLevel() >= 6);
+            join(replicas.get(0).ask(new Credit("", 1), LONG));
+            // A reseed must not take these snapshots, because the entries after them would raise the alarm again.
+            replicas.forEach(each -> join(each.admin().snapshot(LONG)));
+            for (int n = 1; n <= 3; n++) {
+                Replica<Book> other = replicas.get(n % 3);
+                join(other.ask(new Credit("", 1), LONG));
+                join(replicas.get(n - 1).read(Book::balances));
+                cluster.stop(n);
+                Replica<Book> restarted = cluster.start(n, "heap").start(fixed);
+                replicas.set(n - 1, restarted);
+                alarmOf(restarted);
+                join(restarted.ask(new Credit("", 1), LONG));
+                reseed(restarted);
+            }
+            // The third has copied one of the others, so at most one differs.
+            for (String node : join(replicas.get(2).admin().verify(LONG)).differing()) {
+                reseed(replicas.get(Integer.parseInt(node.substring(1)) - 1));
+            }
+            await().atMost(LONG)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(replicas.stream()
+                                    .map(each -> join(each.read(Book::balances)))
+                                    .distinct())
+                            .hasSize(1));
+        }
+    }
+
+    private static void reseed(Replica<Book> replica) {
+        replica.admin().reseed();
+        await().atMost(LONG)
+                .ignoreExceptions()
+                .until(() -> join(replica.readIndexed(book -> true, Duration.ofSeconds(2)))
+                        .value());
+    }
+
+    /** Credits a small and a large plain state, and waits to be killed. */
+    static final class Victim {
+        public static void main(String[] arguments) {
+            MurmurationNode node = new LocalCluster(Path.of(arguments[0]), 1).start(1, "heap");
+            books(0).forEach(group -> join(node.start(group).ask(new Credit("", 1), LONG)));
+            JvmChild.serve(CompletableFuture::completedFuture);
+            JvmChild.ready("");
+        }
+
+        static List<Group<Book>> books(long bonus) {
+            return List.of(book("small", 1, () -> bonus), book("large", 2_000_000, () -> bonus));
+        }
+    }
+
+    @Test
+    void aChangedPlainStateIsFoundAfterSigkill() throws Exception {
+        try (JvmCluster jvms = JvmCluster.create();
+                LocalCluster cluster = new LocalCluster(folder, 1)) {
+            JvmNode victim = jvms.node("n1", Victim.class, folder.toString()).start();
+            await().atMost(LONG).ignoreExceptions().until(() -> stateHashes(cluster.dataDirectory(1)) == 2);
+            victim.kill();
+
+            MurmurationNode node = cluster.start(1, "heap");
+            for (Group<Book> changed : Victim.books(1)) {
+                assertThat(alarmOf(node.start(changed))).contains("the state after them");
+            }
+        }
+    }
+
+    /** Counts them in a copy, because the node holds the lock. */
+    private long stateHashes(Path directory) throws IOException {
+        Path copy = Files.createTempDirectory(folder, "copy").resolve("n1");
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(directory.relativize(file)));
+            }
+        }
+        List<String> manifests = new ArrayList<>();
+        try (JournalInspection journal = JournalInspection.of(copy)) {
+            journal.streams()
+                    .forEach(stream -> journal.events(
+                            stream.persistenceId(), 1, Long.MAX_VALUE, event -> manifests.add(event.manifest())));
+        }
+        return Collections.frequency(manifests, "sn");
+    }
+
+    private static void transfer(GroupClient client) {
+        join(client.ask(new Transfer("a", "b", 60), LONG));
+        await().atMost(LONG).until(() -> join(client.query(new Balance("b"), LONG)) == 60);
+    }
+
+    private static String alarmOf(Replica<?> replica) {
+        return await().atMost(LONG)
+                .until(() -> String.valueOf(join(replica.status()).problem()), problem -> problem.contains(ALARM));
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+}

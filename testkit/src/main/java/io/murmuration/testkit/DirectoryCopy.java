@@ -1,0 +1,48 @@
+package io.murmuration.testkit;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/** A temporary copy of a data directory, which is deleted when it is closed. */
+record DirectoryCopy(Path path) implements AutoCloseable {
+    static DirectoryCopy of(Path original) throws IOException {
+        DirectoryCopy copy = new DirectoryCopy(Files.createTempDirectory("murmuration-replay-"));
+        try (Stream<Path> all = Files.walk(original, FileVisitOption.FOLLOW_LINKS)) {
+            for (Path each : all.toList()) {
+                Path target = copy.path.resolve(original.relativize(each).toString());
+                if (Files.isDirectory(each)) {
+                    Files.createDirectories(target);
+                } else {
+                    // As a stream, so that the copy of a read-only file is writable.
+                    try (InputStream content = Files.newInputStream(each)) {
+                        Files.copy(content, target);
+                    }
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            copy.close();
+            throw e;
+        }
+        return copy;
+    }
+
+    boolean hasNameEnding(String suffix) throws IOException {
+        try (Stream<Path> all = Files.walk(path)) {
+            return all.anyMatch(each -> each.toString().endsWith(suffix));
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (Stream<Path> all = Files.walk(path)) {
+            for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(each);
+            }
+        }
+    }
+}
