@@ -544,7 +544,7 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <!-- The internal packages. -->
-            <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.codec:io.murmuration.codec.*:io.murmuration.core.*:io.murmuration.pekko:io.murmuration.persistence.*:io.murmuration.tool.*:io.murmuration.spring.settings:io.murmuration.sharding.*:io.murmuration.testkit.sim.*</excludePackageNames>
+            <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.codec:io.murmuration.codec.*:io.murmuration.core.*:io.murmuration.machine.internal:io.murmuration.pekko:io.murmuration.persistence.*:io.murmuration.tool.*:io.murmuration.spring.settings:io.murmuration.sharding.*:io.murmuration.testkit.sim.*</excludePackageNames>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks>

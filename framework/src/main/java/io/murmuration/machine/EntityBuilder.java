@@ -1,5 +1,6 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
@@ -91,7 +92,8 @@ public final class EntityBuilder<E> {
     }
 
     /**
-     * Registers a query that reads one page of a key range. In a sharded service, each shard has a part of the range.
+     * Registers a query that reads one page of a key range. A sharded service merges the entities of all shards into
+     * one page, so the query needs no routing key.
      *
      * @param type the query's concrete class
      * @param range selects the keys
@@ -103,7 +105,7 @@ public final class EntityBuilder<E> {
      */
     public <R, Q extends Query<R>> EntityBuilder<E> paging(
             Class<Q> type, Function<? super Q, KeyRange> range, BiFunction<Page<E>, Q, R> answer) {
-        machine.answering(type, (state, query) -> answer.apply(state.page(range.apply(query)), query));
+        machine.answering(type, new PageQuery<>(range, answer));
         return this;
     }
 

@@ -1,6 +1,5 @@
 package io.murmuration.machine;
 
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -93,7 +92,15 @@ public record KeyRange(String from, Optional<String> until, int limit) {
      * @return a negative number, zero or a positive number, as for a comparator
      */
     public static int compare(String one, String other) {
-        return Arrays.compare(one.codePoints().toArray(), other.codePoints().toArray());
+        int at = 0;
+        while (at < one.length() && at < other.length()) {
+            int point = one.codePointAt(at);
+            if (point != other.codePointAt(at)) {
+                return Integer.compare(point, other.codePointAt(at));
+            }
+            at += Character.charCount(point);
+        }
+        return Integer.compare(one.length(), other.length());
     }
 
     private static void requireUnicode(String bound) {

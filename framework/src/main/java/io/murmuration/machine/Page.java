@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Consecutive entities of a {@link KeyRange}, all read at one log index. A page ends early after 64 KiB of encoded
- * entities, so that it fits into a message. Only {@code next} tells whether more follow.
+ * Consecutive entities of a {@link KeyRange}, all read at one log index of their group or shard. A page ends early
+ * after 64 KiB of encoded entities, so that it fits into a message. Only {@code next} tells whether more follow.
  *
  * @param entries the entities, in the order of their keys
  * @param next the key at which the next page begins, or empty if the range ends here

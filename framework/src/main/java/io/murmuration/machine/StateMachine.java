@@ -1,5 +1,6 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.MachineSpi;
 import io.murmuration.machine.spi.Relayed;
@@ -289,7 +290,12 @@ public final class StateMachine<S> {
         return spi().repliesVoid(command);
     }
 
-    private final class Spi implements MachineSpi<S> {
+    private final class Spi implements MachineSpi<S>, PageQuery.Source {
+        @Override
+        public @Nullable Object functionOf(Query<?> query) {
+            return answers.get(typeOf(query));
+        }
+
         @Override
         public <T> StateMachine<T> derive(Function<StateMachine<S>, StateMachine<T>> definition) {
             StateMachine<T> derived = definition.apply(StateMachine.this);

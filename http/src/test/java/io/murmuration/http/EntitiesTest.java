@@ -7,13 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.Group;
-import io.murmuration.Replica;
+import io.murmuration.GroupClient;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.util.ArrayList;
@@ -21,8 +24,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The API of a machine of entities. Each test uses keys with its own prefix. */
+/** The API of a machine of entities, as one group and sharded. Each test uses keys with its own prefix. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 final class EntitiesTest {
 
     record Shelf(int items, Optional<String> label) {}
@@ -39,27 +46,34 @@ final class EntitiesTest {
 
     record Shelves(String prefix, Optional<String> next) implements Query<Page<Shelf>> {}
 
-    private static final Replica<Entities<Shelf>> SHELVES = TestNode.NODE.start(Group.of(
-            "shelves",
-            Entities.startingFrom(new Shelf(0, Optional.empty()), Change.class, Change::shelf)
-                    .fold(Stock.class, (shelf, stock) -> new Shelf(shelf.items() + stock.items(), stock.label()))
-                    .on(Remove.class, (shelf, remove, meta) -> Applied.of(shelf).delete())
-                    .answering(ShelfOf.class, ShelfOf::shelf, (shelf, query) -> shelf)
-                    .paging(
-                            Shelves.class,
-                            query -> KeyRange.withPrefix(query.prefix())
-                                    .limitedTo(2)
-                                    .continuingAt(query.next()),
-                            (page, query) -> page)
-                    .build()));
+    private static final StateMachine<Entities<Shelf>> MACHINE = Entities.startingFrom(
+                    new Shelf(0, Optional.empty()), Change.class, Change::shelf)
+            .fold(Stock.class, (shelf, stock) -> new Shelf(shelf.items() + stock.items(), stock.label()))
+            .on(Remove.class, (shelf, remove, meta) -> Applied.of(shelf).delete())
+            .answering(ShelfOf.class, ShelfOf::shelf, (shelf, query) -> shelf)
+            .paging(
+                    Shelves.class,
+                    query -> KeyRange.withPrefix(query.prefix()).limitedTo(2).continuingAt(query.next()),
+                    (page, query) -> page)
+            .build();
+    private static final GroupClient GROUP = TestNode.NODE.start(Group.of("shelves", MACHINE));
+    private static final GroupClient SHARDS = TestNode.NODE.start(ShardedGroup.of(
+            "sharded-shelves", MACHINE, ShardSettings.ofShards(3).withReplicationFactor(1)));
 
-    private final Spy spy = new Spy(SHELVES);
-    private final HttpServer server = TestNode.empty(spy.client(), "")
-            .command(Stock.class)
-            .command(Remove.class)
-            .query(ShelfOf.class)
-            .query(Shelves.class)
-            .bind();
+    private final Spy spy;
+    private final HttpServer server;
+
+    EntitiesTest(boolean sharded) {
+        GroupClient shelves = sharded ? SHARDS : GROUP;
+        shelves.ready().toCompletableFuture().join();
+        spy = new Spy(shelves);
+        server = TestNode.empty(spy.client(), "")
+                .command(Stock.class)
+                .command(Remove.class)
+                .query(ShelfOf.class)
+                .query(Shelves.class)
+                .bind();
+    }
 
     @AfterEach
     void close() {

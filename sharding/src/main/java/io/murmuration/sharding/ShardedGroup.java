@@ -142,7 +142,7 @@ public final class ShardedGroup<S> {
 
     /**
      * Sets the key function of queries. A query without one can only be sent to {@linkplain ShardedService#queryAll all
-     * shards}.
+     * shards}. A query that reads a page of entities needs none, and reads all shards even if it has one.
      *
      * @param queries a query's class, or a sealed interface of several
      * @param key returns a query's key

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletionStage;
  * Sends commands and queries to the shard of their key, from any node. For one key, the guarantees and failures are
  * those of a {@link GroupClient}; an idempotency key is unique within a shard. Thread-safe.
  *
- * <p>A request fails with {@link NotAppliedException.Unsupported} if it has no key, and with
+ * <p>A query that reads a page of entities goes to all shards, and fails if one fails. Its page has the entities of all
+ * of them in key order, but each shard is read at another time.
+ *
+ * <p>Any other request fails with {@link NotAppliedException.Unsupported} if it has no key, and with
  * {@link NotAppliedException.Closed} if this node's definition does not match the service.
  *
  * @since 0.2.0

@@ -34,6 +34,22 @@ final class KitEntities {
         return all;
     }
 
+    /** One state with the entities of all shards, whose pages are those that the service returns. */
+    @SuppressWarnings("unchecked") // only the table changes
+    static <S> S union(List<S> shards) {
+        EntityState<?> all = (EntityState<?>) shards.get(0);
+        for (S state : shards.subList(1, shards.size())) {
+            EntityState<?> shard = (EntityState<?>) state;
+            long expected = all.size() + shard.size();
+            all = all.with(shard.copiedInto(all.table()));
+            if (all.size() != expected) {
+                throw new AssertionError("An entity exists in two shards, so their pages cannot be merged."
+                        + " Route all commands of an entity by one key.");
+            }
+        }
+        return (S) all;
+    }
+
     /** The group id of a shard's kit. */
     static UUID groupOf(int shard) {
         return new UUID(1, shard);

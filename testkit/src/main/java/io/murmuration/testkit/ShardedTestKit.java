@@ -2,6 +2,7 @@ package io.murmuration.testkit;
 
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardMachine;
 import io.murmuration.testkit.StateMachineTestKit.Then;
@@ -156,14 +157,17 @@ public final class ShardedTestKit<S> {
     }
 
     /**
-     * Runs a query on the shard of its key.
+     * Runs a query on the shard of its key, or reads a page from the entities of all shards.
      *
      * @param query the query
      * @param <R> the type of the answer
      * @return the answer
-     * @throws IllegalArgumentException if the query has no key
+     * @throws IllegalArgumentException if the query has no key, and reads no page
      */
     public <R> R answer(Query<R> query) {
+        if (PageQuery.of(service.machine(), query) != null) {
+            return shards.get(0).answerIn(KitEntities.union(states()), query);
+        }
         return shards.get(service.shardOf(query)).whenAsked(query).answer();
     }
 

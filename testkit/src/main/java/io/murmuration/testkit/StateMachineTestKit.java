@@ -151,6 +151,12 @@ public final class StateMachineTestKit<S> {
         return new StateMachineTestKit<>(machine, new DefaultCodec(wrapper), inputs, time, end);
     }
 
+    /** Runs a query on another state. */
+    @SuppressWarnings("unchecked") // as for whenAsked
+    <R> R answerIn(S state, Query<R> query) {
+        return (R) new StateMachineTestKitHistory<>(machine, codec.get(), List.of()).answered(state, query);
+    }
+
     /** Applies a command from another shard. */
     <R> Then<S, R> received(Command<R> command) {
         return then(command.toString(), new KitInput.Receive(command));

@@ -75,7 +75,11 @@ final class StateMachineTestKitHistory<S> {
 
     /** Runs all checks and returns the answer to a query on the final state. */
     Object answered(Query<?> query) {
-        S state = checked().state();
+        return answered(checked().state(), query);
+    }
+
+    /** Answers from another state, with the same checks. */
+    Object answered(S state, Query<?> query) {
         roundTrip("The query", query);
         Fingerprint fingerprint = fingerprint(state);
         // A page of encoded entities also ends at a size.

@@ -3,15 +3,17 @@ package io.murmuration.actor.gateway;
 import io.murmuration.CommandEncoder;
 import io.murmuration.NotAppliedException;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.apply.entities.RowCodec;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
+import io.murmuration.machine.internal.ValueCodec;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes commands for the log. Thread-safe. */
-public final class LogEncoder implements CommandEncoder {
+public final class LogEncoder implements CommandEncoder, ValueCodec.Source {
     private final Codec codec;
 
     /** A command that shares nothing with the caller's object. {@code keyed} is null without an idempotency key. */
@@ -23,6 +25,11 @@ public final class LogEncoder implements CommandEncoder {
 
     public LogEncoder(Codec codec) {
         this.codec = codec;
+    }
+
+    @Override
+    public ValueCodec values() {
+        return new RowCodec(codec);
     }
 
     @Override

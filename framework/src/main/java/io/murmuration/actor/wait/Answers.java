@@ -1,19 +1,17 @@
 package io.murmuration.actor.wait;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.core.model.AnswerVersion;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.wait.Answer;
 import io.murmuration.core.wait.QueryReader;
 import io.murmuration.machine.Query;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the replies of queries into {@link Answer}s. It runs application code, so never on the Gateway's thread. */
 final class Answers {
-    private static final int VERSION_BYTES = 16;
 
     /** Limits the text of an exception, which must fit into a message. */
     private static final int DESCRIPTION_CHARS_MAX = 4_096;
@@ -38,7 +36,7 @@ final class Answers {
     Answer received(Encoded encoded, @Nullable String version) {
         try {
             Object reply = codec.decode(encoded);
-            return value(reply, encoded, version != null ? version : versionOf(reply, encoded));
+            return value(reply, encoded, version != null ? version : AnswerVersion.of(reply, encoded, codec));
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError undecodable) {
             return new Answer.Failed("The reply to a query of group " + group + " cannot be decoded on this node; if"
                     + " the members run a later version of the application, deploy it here too: "
@@ -54,14 +52,6 @@ final class Answers {
 
     private Answer.Value value(Object reply, Encoded encoded, String version) {
         return new Answer.Value(version, encoded, codec.isShareable(reply) ? reply : null);
-    }
-
-    private String versionOf(Object reply, Encoded encoded) {
-        byte[] hash = new Digest()
-                .text(encoded.manifest())
-                .bytes(codec.canonical(reply, encoded))
-                .finish();
-        return HexFormat.of().formatHex(hash, 0, VERSION_BYTES);
     }
 
     private static String describe(Throwable thrown) {
@@ -101,7 +91,7 @@ final class Answers {
                 Object reply = evaluator.answer(state, index, query);
                 if (last == null || !reply.equals(lastReply)) {
                     Encoded encoded = codec.encode(reply);
-                    Answer.Value next = value(reply, encoded, versionOf(reply, encoded));
+                    Answer.Value next = value(reply, encoded, AnswerVersion.of(reply, encoded, codec));
                     lastReply = owned(next);
                     last = next;
                 }

@@ -4,6 +4,7 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.Page;
+import io.murmuration.machine.internal.PageQuery;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 @Deprecated(since = "0.4.0")
 @SuppressWarnings("unchecked") // the table holds what the folds have returned
 public record EntityState<E>(EntitySchema<E> schema, EntityTable table) implements Entities<E> {
-    private static final int PAGE_BYTES_MAX = 64 << 10;
 
     /**
      * {@return a state without entities}
@@ -150,7 +150,7 @@ public record EntityState<E>(EntitySchema<E> schema, EntityTable table) implemen
                 return false;
             }
             size += bytes;
-            if (entries.size() == range.limit() || (size > PAGE_BYTES_MAX && !entries.isEmpty())) {
+            if (PageQuery.isFull(entries.size(), size, range.limit())) {
                 next = key;
                 return false;
             }

@@ -8,12 +8,14 @@ import io.murmuration.Versioned;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.sharding.ShardAdmin;
 import io.murmuration.sharding.ShardReplies;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.node.NodeContext;
 import io.murmuration.sharding.node.ServiceNode;
+import io.murmuration.sharding.page.ShardedPages;
 import io.murmuration.sharding.routing.GroupSlot;
 import io.murmuration.sharding.shard.DeliveryPause;
 import io.murmuration.sharding.shard.ShardClients;
@@ -30,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,7 @@ public final class RoutedService implements ShardedService {
     private final List<GroupSlot> slots;
     private final ShardGroups groups;
     private final CommandEncoder encoder;
+    private final ShardedPages pages;
     private final ServiceNode node;
     private final ShardAdmin admin;
 
@@ -62,6 +66,11 @@ public final class RoutedService implements ShardedService {
         check.accept(groups);
         this.encoder = context.groups()
                 .encoder(Group.of(definition.name(), groups.group(0).machine()));
+        this.pages = new ShardedPages(
+                definition,
+                slots,
+                shard -> ((ValueCodec.Source) groupHost.encoder(group(shard))).values(),
+                context.scheduler());
         this.node = new ServiceNode(context, definition, host, slots::get);
         this.admin = new ServiceAdmin(
                 node, new DeliveryPause(definition.shards(), clients, context.scheduler()::millis), slots);
@@ -190,6 +199,9 @@ public final class RoutedService implements ShardedService {
 
     private <R> CompletionStage<R> routeQuery(Query<R> query, Duration timeout) {
         requireValid(query, timeout);
+        if (pages.takes(query)) {
+            return pages.query(query, timeout);
+        }
         int shard;
         try {
             shard = definition.shardOf(query);
@@ -204,28 +216,35 @@ public final class RoutedService implements ShardedService {
         if (condition == null) {
             throw new IllegalArgumentException("The condition is null; pass a predicate of the answer.");
         }
-        return observedWait("await", query, timeout, (client, left) -> client.await(query, condition, left));
+        return observedWait(
+                "await",
+                query,
+                timeout,
+                () -> pages.takes(query)
+                        ? pages.await(query, condition, timeout)
+                        : routeWait(query, timeout, (client, left) -> client.await(query, condition, left)));
     }
 
     @Override
     public <R> CompletableFuture<Versioned<R>> awaitChange(Query<R> query, @Nullable String version, Duration timeout) {
-        return observedWait("await_change", query, timeout, (client, left) -> client.awaitChange(query, version, left));
+        return observedWait(
+                "await_change",
+                query,
+                timeout,
+                () -> pages.takes(query)
+                        ? pages.awaitChange(query, version, timeout)
+                        : routeWait(query, timeout, (client, left) -> client.awaitChange(query, version, left)));
     }
 
     private <T> CompletableFuture<T> observedWait(
-            String operation,
-            Query<?> query,
-            Duration timeout,
-            BiFunction<GroupClient, Duration, CompletionStage<T>> wait) {
+            String operation, Query<?> query, Duration timeout, Supplier<CompletableFuture<T>> wait) {
+        requireValid(query, timeout);
         CallObserver observer = groupHost.observer();
-        return observer == null
-                ? routeWait(query, timeout, wait)
-                : observer.observeWait(operation, group(), query, () -> routeWait(query, timeout, wait));
+        return observer == null ? wait.get() : observer.observeWait(operation, group(), query, wait);
     }
 
     private <T> CompletableFuture<T> routeWait(
             Query<?> query, Duration timeout, BiFunction<GroupClient, Duration, CompletionStage<T>> wait) {
-        requireValid(query, timeout);
         int shard;
         try {
             shard = definition.shardOf(query);

@@ -11,6 +11,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.page.PageRequests;
 import io.murmuration.sharding.shard.Envelope.Receipt;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,9 @@ public final class ShardMachine<S> {
                 (state, query) -> application.answer(state.content(), query);
         application.commands().forEach(type -> builder.on((Class) type, (Fold) local));
         application.queries().forEach(type -> builder.answering((Class) type, (BiFunction) answer));
+        if (application.options().entities()) {
+            PageRequests.addTo(builder, application);
+        }
         // Also if it sends nothing: an earlier or later release may.
         builder.on((Class) Envelope.class, (Fold) receive);
         builder.on(

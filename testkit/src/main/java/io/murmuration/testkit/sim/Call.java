@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A simulated client call and its outcome, with the details that a history checker needs.
  *
- * @param group the group that was called
+ * @param group the group that was called, or the sharded service if the call has read a page from all shards
  * @param caller the caller's number. A caller's calls do not overlap, except those of caller 0, which also makes extra
  *     calls during and at the end of the run
  * @param node the node that received the call

@@ -12,6 +12,7 @@ final class EntityMutants {
     private static final String MACHINE = "core/apply/Machine.java";
     private static final String FOLD = "machine/EntityFold.java";
     private static final String SENT = "core/apply/SentCommands.java";
+    private static final String MERGE = "sharding/page/PageMerge.java";
     private static final String TEST = "io.murmuration.testkit.sim.node.TableOnDiskTest#";
 
     private EntityMutants() {}
@@ -149,6 +150,26 @@ final class EntityMutants {
                         .patch("actor/driver/TableTransfers.java", "reads.addAction(served.chunks()::close);", "")
                         .withEntities("CUT")
                         .caughtBy("TABLE_BOUNDED"));
+    }
+
+    static List<Mutant> pages() {
+        return List.of(
+                Mutant.of("page lacks the slowest shard", SOURCE, "a page omits entities")
+                        .patch("sharding/page/PageRead.java", "last = parts.size() ==", "last = parts.size() + 1 ==")
+                        .withShardedEntities("LOSS")
+                        .caughtBy("TRUE_READ"),
+                Mutant.of("pages merged in UTF-16 order", SOURCE, "a page is out of order")
+                        .patch(MERGE, "new TreeMap<>(KeyRange::compare)", "new TreeMap<>()")
+                        .withShardedEntities("LOSS")
+                        .caughtBy("TRUE_READ"),
+                Mutant.of("end of a shard's page ignored", SOURCE, "the next page skips entities")
+                        .patch(MERGE, "page.next().ifPresent(this::endBefore);", "")
+                        .withShardedEntities("LOSS")
+                        .caughtBy("TRUE_READ"),
+                Mutant.of("merged page not cut", SOURCE, "a page exceeds its limit")
+                        .patch(MERGE, "endBefore(row.key());", "")
+                        .withShardedEntities("LOSS")
+                        .caughtBy("TRUE_READ"));
     }
 
     static List<Mutant> folds() {

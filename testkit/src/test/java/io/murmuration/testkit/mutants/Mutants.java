@@ -74,6 +74,7 @@ final class Mutants {
         all.addAll(EntityMutants.transfers());
         all.addAll(EntityMutants.resources());
         all.addAll(EntityMutants.folds());
+        all.addAll(EntityMutants.pages());
         return all;
     }
 }

@@ -38,16 +38,16 @@ public final class Service {
 
     static HttpServer serve(MurmurationNode node, GroupClient wallets) {
         // sample api begins
-        HttpApi api = HttpApi.of(node.system(), wallets)
+        return HttpApi.of(node.system(), wallets)
                 .command(Open.class)
                 .command(TopUp.class)
                 .command(Pay.class)
                 .command(Hold.class)
                 .command(Capture.class)
                 .command(Close.class)
-                .query(Balance.class);
-        // A sharded service routes a query by its key, and a page has none.
-        return (wallets instanceof ShardedService ? api : api.query(Wallets.class)).bind();
+                .query(Balance.class)
+                .query(Wallets.class)
+                .bind();
         // sample api ends
     }
 }

@@ -53,8 +53,11 @@ final class ServiceIT {
     }
 
     @Test
-    void shardsServeTheSamePayments() throws Exception {
+    void shardsServeTheSamePaymentsAndPages() throws Exception {
         pay(Service.startSharded(node, 1));
+
+        assertThat(send(HttpRequest.newBuilder(api.resolve("/wallets?prefix="))))
+                .containsSubsequence("200 ", "\"ann\"", "\"bob\"", "\"next\":null");
     }
 
     private void pay(GroupClient wallets) throws Exception {

@@ -7,6 +7,8 @@ import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.machine.internal.StoredRows;
+import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.EntityTable;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * stay in the tree as a cache, until it has used up its heap.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-public final class RowTable implements EntityTable {
+public final class RowTable implements EntityTable, StoredRows {
     /** What a change takes in the heap besides its key and value: a node and two array headers. */
     private static final int CHANGE_OVERHEAD_BYTES = 80;
 
@@ -319,11 +321,21 @@ public final class RowTable implements EntityTable {
 
     @Override
     public void scan(String from, Visitor visitor) {
+        scanRows(from, (key, value, bytes) -> visitor.visit(key, () -> decode(key, value), bytes));
+    }
+
+    @Override
+    public ValueCodec values() {
+        return new RowCodec(context.codec());
+    }
+
+    @Override
+    public void scanRows(String from, RowVisitor visitor) {
         try (RowCursor rows = cursor(from.getBytes(UTF_8))) {
             for (Row row = rows.next(); row != null; row = rows.next()) {
                 String key = new String(row.key(), UTF_8);
                 byte[] value = row.value();
-                if (!visitor.visit(key, () -> decode(key, value), Row.size(row.key(), value))) {
+                if (!visitor.visit(key, value, Row.size(row.key(), value))) {
                     return;
                 }
             }

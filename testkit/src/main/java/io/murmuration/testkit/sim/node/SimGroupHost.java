@@ -9,6 +9,9 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.group.RemovalRule;
+import io.murmuration.core.apply.entities.RowCodec;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.GroupHost;
 import java.util.Collection;
@@ -38,7 +41,20 @@ public final class SimGroupHost implements GroupHost {
     /** The encoder leaves commands as they are, for {@link SimCodec}. */
     @Override
     public CommandEncoder encoder(Group<?> group) {
-        return SimGroupClient.Keyed::new;
+        return new Encoder(() -> new RowCodec(node(group.name()).group().codec()));
+    }
+
+    /** Looks the codec up late, because a service also asks for an encoder under a name that no group has. */
+    private record Encoder(Supplier<ValueCodec> codec) implements CommandEncoder, ValueCodec.Source {
+        @Override
+        public <R> Command<R> encode(@Nullable String key, Command<R> command) {
+            return new SimGroupClient.Keyed<>(key, command);
+        }
+
+        @Override
+        public ValueCodec values() {
+            return codec.get();
+        }
     }
 
     private SimNode node(String group) {

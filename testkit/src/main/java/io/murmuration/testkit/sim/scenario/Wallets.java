@@ -160,7 +160,7 @@ public final class Wallets implements Workload {
         return wallet.balance() == 0 ? closed : closed.emit(close.heir(), new Credit(close.heir(), wallet.balance()));
     }
 
-    /** A page is read from the shard of its first key. */
+    /** A page must come from all shards, although its query has a routing key. */
     public ShardedGroup<Entities<Wallet>> service() {
         return ShardedGroup.of(
                         "wallets", machine(), ShardSettings.ofShards(shards).withReplicationFactor(3))

@@ -6,7 +6,9 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.shard.ShardState;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -189,6 +192,28 @@ final class ServiceChecker implements SimObserver {
             throw Invariant.TRUE_READ.violatedBy(
                     "A read saw " + answer.reply() + " after " + answer.history() + " instead of " + state + ".");
         }
+    }
+
+    /** A page was read after these histories had been seen. A rewritten shard may have had any state. */
+    void paged(KeyRange range, Page<Object> page, List<History> floors) {
+        if (hasForked()) {
+            return;
+        }
+        List<List<Object>> candidates = new ArrayList<>();
+        for (int shard = 0; shard < longest.length; shard++) {
+            List<Object> ofShard = new ArrayList<>();
+            for (History at = longest[shard]; at != null && at.length >= floors.get(shard).length; at = at.previous) {
+                ofShard.add(Objects.requireNonNull(
+                        at.length == 0 ? run.service().machine().initial() : states.get(at)));
+            }
+            candidates.add(ofShard);
+        }
+        PageChecker.require(range, page, candidates);
+    }
+
+    /** {@link #seen(int)} of each shard. */
+    List<History> seen() {
+        return List.of(seen);
     }
 
     boolean wasEverApplied(long id) {

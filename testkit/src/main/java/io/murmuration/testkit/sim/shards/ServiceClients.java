@@ -10,6 +10,7 @@ import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.shards.TracedService.Answer;
 import io.murmuration.testkit.sim.shards.TracedService.Asked;
+import io.murmuration.testkit.sim.shards.TracedService.Browse;
 import io.murmuration.testkit.sim.shards.TracedService.Look;
 import io.murmuration.testkit.sim.shards.TracedService.Traced;
 import java.time.Duration;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** Simulates callers that each make one call at a time, on the service of any node. Not thread-safe. */
 final class ServiceClients {
     private static final int CALL_TIMEOUTS = 10;
+
+    /** The shard of a request for a page. */
+    private static final int ALL_SHARDS = -1;
 
     private final ServiceSimulation simulation;
     private final ServiceRun run;
@@ -67,7 +71,7 @@ final class ServiceClients {
         @Override
         public String toString() {
             Object what = asked != null ? asked.command() : query != null ? query : "A read";
-            return what + " for shard " + shard + " on " + process.name();
+            return what + (shard == ALL_SHARDS ? "" : " for shard " + shard) + " on " + process.name();
         }
     }
 
@@ -134,12 +138,27 @@ final class ServiceClients {
     }
 
     private void look(int caller, SimProcess process, @Nullable Query<?> query) {
+        Browse browse = query == null ? null : Browse.of(run.service().machine(), query);
+        if (browse != null) {
+            browse(caller, process, browse);
+            return;
+        }
         int shard = query == null
                 ? random.nextInt(run.service().shards())
                 : run.service().shardOf(query);
         Request request = request(caller, process, shard);
         request.query = query;
         await(request, process.service().query(new Look(shard, query), timeout()));
+    }
+
+    private void browse(int caller, SimProcess process, Browse browse) {
+        Request request = request(caller, process, ALL_SHARDS);
+        request.query = browse.query();
+        List<History> floors = simulation.checker().seen();
+        await(request, process.service().query(browse, timeout()).thenApply(browsed -> {
+            simulation.checked(() -> simulation.checker().paged(browse.range(), browsed.page(), floors));
+            return new Answer(browsed.reply(), null, null, History.EMPTY);
+        }));
     }
 
     /** Reads a shard's whole state, outside any caller's sequence. */
@@ -157,7 +176,11 @@ final class ServiceClients {
 
     private Request request(int caller, SimProcess process, int shard) {
         Request request = new Request(
-                caller, process, shard, simulation.now(), simulation.checker().seen(shard));
+                caller,
+                process,
+                shard,
+                simulation.now(),
+                shard == ALL_SHARDS ? History.EMPTY : simulation.checker().seen(shard));
         history.add(request);
         open.add(request);
         return request;
@@ -187,14 +210,18 @@ final class ServiceClients {
             request.outcome = answer.reason() == null ? Call.Outcome.ANSWERED : Call.Outcome.REJECTED;
             // A retry gets the answer of the first call.
             History floor = request.key == null ? request.floor : History.EMPTY;
-            simulation.checker().answered(request.shard, floor, answer.history(), request.toString());
-            if (request.asked == null) {
-                simulation.checker().read(request.query, answer);
+            if (request.shard != ALL_SHARDS) {
+                simulation.checker().answered(request.shard, floor, answer.history(), request.toString());
+                if (request.asked == null) {
+                    simulation.checker().read(request.query, answer);
+                }
             }
             Object reply = answer.reply();
             if (reply != null && (request.asked != null || request.query != null)) {
                 simulation.checker().encodes(reply, codec -> codec.encode(reply));
             }
+        } else if (cause instanceof NotAppliedException.QueryFailed && request.shard == ALL_SHARDS) {
+            throw Invariant.TRUE_READ.violatedBy(request + " failed: " + cause.getMessage());
         } else if (cause instanceof NotAppliedException || cause instanceof OutcomeUnknownException) {
             request.reason = cause.getMessage();
             request.outcome = cause instanceof NotAppliedException.Rejected
@@ -249,7 +276,9 @@ final class ServiceClients {
         Answer answer = request.answer;
         long index = answer == null ? 0 : answer.history().index;
         return new Call(
-                run.service().groupName(request.shard),
+                request.shard == ALL_SHARDS
+                        ? run.service().name()
+                        : run.service().groupName(request.shard),
                 request.caller,
                 request.process.name(),
                 request.asked == null ? null : request.asked.command(),

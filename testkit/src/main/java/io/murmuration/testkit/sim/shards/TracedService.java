@@ -5,10 +5,13 @@ import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Fold;
+import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
 import io.murmuration.sharding.ShardSettings;
@@ -42,6 +45,23 @@ final class TracedService {
 
     /** A query, or without one a read of the whole state. */
     record Look(int shard, @Nullable Query<?> query) implements Query<Answer> {}
+
+    /** A query that reads a page. */
+    record Browse(Query<Object> query, PageQuery<?, Object, Query<Object>, Object> parts) implements Query<Browsed> {
+        /** Returns null for any other query. */
+        @SuppressWarnings("unchecked") // the answer is only passed on
+        static @Nullable Browse of(StateMachine<?> machine, Query<?> query) {
+            var parts = PageQuery.of(machine, (Query<Object>) query);
+            return parts == null ? null : new Browse((Query<Object>) query, parts);
+        }
+
+        KeyRange range() {
+            return parts.range().apply(query);
+        }
+    }
+
+    /** The application's answer, with the page that it has received. */
+    record Browsed(Page<Object> page, Object reply) {}
 
     /** Asks for the history up to the last multiple of {@code step} commands. */
     record Milestone(int shard, int step) implements Query<History> {
@@ -140,6 +160,12 @@ final class TracedService {
                 null,
                 state.history());
         builder.answering(Look.class, look)
+                .answering(
+                        Browse.class,
+                        new PageQuery<Traced, Object, Browse, Browsed>(
+                                Browse::range,
+                                (page, browse) -> new Browsed(
+                                        page, browse.parts().answer().apply(page, browse.query()))))
                 .answering(Milestone.class, (state, milestone) -> milestone.of(state.history()))
                 .answering(Parity.class, (state, parity) -> parity.of(state.history()));
         ownEffects().forEach(builder::emitting);

@@ -1,0 +1,48 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Page;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The function of a query that reads a page, in two parts, so that a sharded service can merge pages between them.
+ *
+ * @param range selects the keys
+ * @param answer computes the reply
+ */
+public record PageQuery<S, E, Q, R>(Function<? super Q, KeyRange> range, BiFunction<Page<E>, Q, R> answer)
+        implements BiFunction<S, Q, R> {
+    /** The stored size of a page's entities. A larger entity has a page to itself. */
+    public static final int BYTES_MAX = 64 << 10;
+
+    /** Implemented by {@link StateMachine#spi}. */
+    public interface Source {
+        /** The function that answers a query, or null. */
+        @Nullable
+        Object functionOf(Query<?> query);
+    }
+
+    /** The parts of a query's function, or null if the query reads no page. */
+    @SuppressWarnings("unchecked") // the builder has checked the types
+    public static <R> @Nullable PageQuery<?, Object, Query<R>, R> of(StateMachine<?> machine, Query<R> query) {
+        return ((Source) machine.spi()).functionOf(query) instanceof PageQuery<?, ?, ?, ?> parts
+                ? (PageQuery<?, Object, Query<R>, R>) parts
+                : null;
+    }
+
+    /** Whether a page with this many entities must end before one that would bring it to this size. */
+    public static boolean isFull(int entities, long bytesWithNext, int limit) {
+        return entities == limit || (bytesWithNext > BYTES_MAX && entities > 0);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the state is that of the machine with this function
+    public R apply(S state, Q query) {
+        return answer.apply(((Entities<E>) state).page(range.apply(query)), query);
+    }
+}

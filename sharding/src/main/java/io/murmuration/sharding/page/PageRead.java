@@ -1,0 +1,186 @@
+package io.murmuration.sharding.page;
+
+import io.murmuration.NotAppliedException;
+import io.murmuration.machine.Page;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.ValueCodec;
+import io.murmuration.sharding.page.PageRequests.AnswerOne;
+import io.murmuration.sharding.page.PageRequests.ReadRows;
+import io.murmuration.sharding.routing.GroupSlot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * One read of a page. It asks every shard, and fails if one fails. It holds the merged page and at most
+ * {@link #IN_FLIGHT_MAX} replies of 64 KiB, however many shards there are. Thread-safe.
+ */
+final class PageRead<R> {
+    private static final int IN_FLIGHT_MAX = 16;
+
+    /** Rows on which the answer depends. It stays the same until one of the checksums changes. */
+    record Part(int shard, ReadRows rows, long checksum) {}
+
+    private final ShardedPages service;
+    private final Query<R> query;
+    private final Supplier<Duration> left;
+    private final boolean waits;
+    private final CompletableFuture<R> result = new CompletableFuture<>();
+
+    // Guarded by this, as the merge is.
+    private final List<Part> parts = new ArrayList<>();
+    private final List<CompletableFuture<?>> inFlight = new ArrayList<>();
+    private int asked;
+
+    /** If it {@code waits}, its requests outlast restarts and moves like any wait, and end when it is cancelled. */
+    PageRead(ShardedPages service, Query<R> query, Supplier<Duration> left, boolean waits) {
+        this.service = service;
+        this.query = query;
+        this.left = left;
+        this.waits = waits;
+    }
+
+    CompletableFuture<R> start() {
+        var unused = result.whenComplete((answer, failure) -> cancelIfEnded());
+        guarded(() -> {
+            PageMerge merge = new PageMerge(
+                    Objects.requireNonNull(PageQuery.of(service.definition().machine(), query))
+                            .range()
+                            .apply(query));
+            for (int request = 0; request < IN_FLIGHT_MAX; request++) {
+                askNext(merge);
+            }
+        });
+        return result;
+    }
+
+    synchronized List<Part> parts() {
+        return List.copyOf(parts);
+    }
+
+    private void askNext(PageMerge merge) {
+        int shard;
+        ReadRows wanted;
+        synchronized (this) {
+            if (asked == service.slots().size() || result.isDone()) {
+                return;
+            }
+            shard = asked++;
+            wanted = merge.wanted();
+        }
+        ask(shard, wanted, rows -> {
+            boolean last;
+            synchronized (this) {
+                merge.add(shard, rows);
+                parts.add(new Part(shard, wanted, rows.checksum()));
+                last = parts.size() == service.slots().size();
+            }
+            if (last) {
+                answer(merge.rows(), merge.next());
+            } else {
+                askNext(merge);
+            }
+        });
+    }
+
+    private void answer(List<PageMerge.Row> rows, Optional<String> next) {
+        if (!rows.isEmpty() && rows.get(0).bytes() > PageQuery.BYTES_MAX) {
+            answerOnItsShard(rows.get(0), next);
+            return;
+        }
+        Map<Integer, ValueCodec> codecs = new HashMap<>();
+        List<Page.Entry<Object>> entries = new ArrayList<>();
+        for (PageMerge.Row row : rows) {
+            try {
+                entries.add(new Page.Entry<>(
+                        row.key(),
+                        codecs.computeIfAbsent(row.shard(), service.codecs()::apply)
+                                .decode(row.value())));
+            } catch (RuntimeException undecodable) {
+                throw new IllegalStateException(
+                        "The entity " + row.key() + " cannot be decoded on this node. " + undecodable.getMessage(),
+                        undecodable);
+            }
+        }
+        result.complete(PageRequests.answer(service.definition().machine(), query, new Page<>(entries, next)));
+    }
+
+    @SuppressWarnings("unchecked") // the shard has run the function of this query
+    private void answerOnItsShard(PageMerge.Row row, Optional<String> next) {
+        ValueCodec codec = service.codecs().apply(row.shard());
+        ask(row.shard(), new AnswerOne(codec.encode(query), row.key(), next), answered -> {
+            synchronized (this) {
+                parts.add(new Part(row.shard(), ReadRows.only(row.key()), answered.checksum()));
+            }
+            result.complete((R) codec.decode(answered.answer()));
+        });
+    }
+
+    private <T> void ask(int shard, Query<T> request, Consumer<T> then) {
+        Duration timeout = left.get();
+        if (timeout.compareTo(Duration.ZERO) <= 0) {
+            throw new NotAppliedException.NoLeader("The timeout of a page expired before "
+                    + service.definition().groupName(shard) + " was asked. Retry with a longer one.");
+        }
+        GroupSlot slot = service.slots().get(shard);
+        CompletableFuture<T> reply = waits
+                ? slot.await(timeout, (client, rest) -> client.await(request, any -> true, rest))
+                : slot.<T>call(timeout, (client, rest) -> client.query(request, rest))
+                        .toCompletableFuture();
+        synchronized (this) {
+            inFlight.add(reply);
+        }
+        cancelIfEnded();
+        var unused = reply.whenComplete((value, failure) -> {
+            synchronized (this) {
+                inFlight.removeIf(CompletableFuture::isDone);
+            }
+            if (failure != null) {
+                result.completeExceptionally(
+                        request instanceof ReadRows ? explained(service, shard, failure) : failure);
+            } else if (!result.isDone()) {
+                guarded(() -> then.accept(value));
+            }
+        });
+    }
+
+    /** Reading rows runs no application code, so it fails as a query on a member that does not know it. */
+    static Throwable explained(ShardedPages service, int shard, Throwable failure) {
+        if (!(failure instanceof NotAppliedException.QueryFailed)) {
+            return failure;
+        }
+        Throwable explained = new NotAppliedException.QueryFailed(
+                "A member of " + service.definition().groupName(shard)
+                        + " cannot return its part of a page. That needs Murmuration 0.4.0 or later,"
+                        + " so upgrade all nodes, and use queryAll until then.");
+        explained.addSuppressed(failure);
+        return explained;
+    }
+
+    private void cancelIfEnded() {
+        List<CompletableFuture<?>> open;
+        synchronized (this) {
+            open = waits && result.isDone() ? List.copyOf(inFlight) : List.of();
+        }
+        open.forEach(request -> request.cancel(false));
+    }
+
+    /** Catches every error, because a stage's callback would swallow it, and the caller would wait for ever. */
+    private void guarded(Runnable step) {
+        try {
+            step.run();
+        } catch (NotAppliedException failure) {
+            result.completeExceptionally(failure);
+        } catch (Throwable thrown) {
+            result.completeExceptionally(service.failed(query, thrown));
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.murmuration.sharding.page;
+
+import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Page;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.StoredRows;
+import io.murmuration.machine.internal.ValueCodec;
+import io.murmuration.machine.spi.EntityState;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** The queries with which a node reads a shard's part of a page. The names of the records are a wire format. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public final class PageRequests {
+    private PageRequests() {}
+
+    /** Reads the first page of a range without decoding it. */
+    record ReadRows(String from, Optional<String> until, int limit) implements Query<Rows> {
+        static ReadRows only(String key) {
+            return new ReadRows(key, Optional.of(key + '\0'), 1);
+        }
+    }
+
+    /**
+     * A shard's page. It has a list for each column, because field names in each row could exceed a message.
+     *
+     * @param values the stored entities; empty for one that exceeds a page, because it may not fit into a message
+     * @param sizes what each row counts toward the size of a page
+     * @param checksum covers the keys, all entities and {@code next}
+     */
+    record Rows(List<String> keys, List<byte[]> values, List<Integer> sizes, Optional<String> next, long checksum) {}
+
+    /** Reads only {@link Rows#checksum}, so that a parked wait holds no entities. */
+    record ReadChecksum(ReadRows rows) implements Query<Checksum> {}
+
+    record Checksum(long value) {}
+
+    /** Answers the application's query on the shard of an entity that has a page to itself. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record AnswerOne(byte[] query, String key, Optional<String> next) implements Query<Answered> {}
+
+    /** The encoded answer, with the checksum of {@link ReadRows#only} that entity. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Answered(byte[] answer, long checksum) {}
+
+    /** Lets the shards of an application's machine of entities answer these queries. */
+    public static <S> void addTo(StateMachine.Builder<S> shard, StateMachine<?> application) {
+        shard.answering(ReadRows.class, (state, range) -> read(entitiesOf(state), range))
+                .answering(
+                        ReadChecksum.class,
+                        (state, asked) -> new Checksum(
+                                read(entitiesOf(state), asked.rows()).checksum()))
+                .answering(AnswerOne.class, (state, asked) -> answer(application, entitiesOf(state), asked));
+    }
+
+    private static EntityState<?> entitiesOf(@Nullable Object state) {
+        return Objects.requireNonNull(EntityState.in(state));
+    }
+
+    private static Rows read(EntityState<?> entities, ReadRows range) {
+        Collector collector = new Collector(range);
+        ((StoredRows) entities.table()).scanRows(range.from(), collector);
+        return collector.rows();
+    }
+
+    private static Answered answer(StateMachine<?> application, EntityState<?> entities, AnswerOne asked) {
+        ValueCodec codec = ((StoredRows) entities.table()).values();
+        // The entity may have been deleted since its key was read.
+        List<Page.Entry<Object>> entry = entities.find(asked.key()).stream()
+                .map(entity -> new Page.Entry<Object>(asked.key(), entity))
+                .toList();
+        Object answer = answer(application, (Query<?>) codec.decode(asked.query()), new Page<>(entry, asked.next()));
+        return new Answered(
+                codec.encode(answer), read(entities, ReadRows.only(asked.key())).checksum());
+    }
+
+    /** Applies the application's answer function. */
+    static <R> R answer(StateMachine<?> application, Query<R> query, Page<Object> page) {
+        return Objects.requireNonNull(
+                Objects.requireNonNull(PageQuery.of(application, query), "This release reads no page for the query.")
+                        .answer()
+                        .apply(page, query),
+                "The answer is null; answer with a value, for example an Optional.");
+    }
+
+    private static final class Collector implements StoredRows.RowVisitor {
+        private final ReadRows range;
+        private final List<String> keys = new ArrayList<>();
+        private final List<byte[]> values = new ArrayList<>();
+        private final List<Integer> sizes = new ArrayList<>();
+
+        // Two polynomials give 64 bits.
+        private final CRC32 high = new CRC32();
+        private final CRC32C low = new CRC32C();
+
+        private Optional<String> next = Optional.empty();
+        private long size;
+
+        Collector(ReadRows range) {
+            this.range = range;
+        }
+
+        @Override
+        public boolean visit(String key, byte[] value, int bytes) {
+            if (range.until().isPresent() && KeyRange.compare(key, range.until().get()) >= 0) {
+                return false;
+            }
+            hash((bytes + " " + key).getBytes(StandardCharsets.UTF_8));
+            size += bytes;
+            if (PageQuery.isFull(keys.size(), size, range.limit())) {
+                next = Optional.of(key);
+                return false;
+            }
+            hash(value);
+            keys.add(key);
+            values.add(bytes > PageQuery.BYTES_MAX ? new byte[0] : value);
+            return sizes.add(bytes);
+        }
+
+        private void hash(byte[] bytes) {
+            high.update(bytes);
+            low.update(bytes);
+        }
+
+        Rows rows() {
+            return new Rows(
+                    List.copyOf(keys),
+                    List.copyOf(values),
+                    List.copyOf(sizes),
+                    next,
+                    high.getValue() << Integer.SIZE | low.getValue());
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.murmuration.sharding.page;
+
+import io.murmuration.NotAppliedException;
+import io.murmuration.Versioned;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.ValueCodec;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.routing.GroupSlot;
+import io.murmuration.sharding.routing.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the page queries of a service from all of its shards. Thread-safe.
+ *
+ * @param slots the way to each shard
+ * @param codecs returns the codec of a shard
+ */
+public record ShardedPages(
+        ShardedGroup<?> definition, List<GroupSlot> slots, IntFunction<ValueCodec> codecs, Scheduler scheduler) {
+    /** Whether the query reads a page. */
+    public boolean takes(Query<?> query) {
+        return PageQuery.of(definition.machine(), query) != null;
+    }
+
+    /** Like {@link io.murmuration.GroupClient#query}. */
+    public <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
+        return new PageRead<>(this, query, countdown(timeout), false).start();
+    }
+
+    /** Like {@link io.murmuration.GroupClient#await}. */
+    public <R> CompletableFuture<R> await(Query<R> query, Predicate<? super R> condition, Duration timeout) {
+        return new PageWait<R, R>(
+                        this,
+                        query,
+                        countdown(timeout),
+                        answer -> Optional.of(answer).filter(condition))
+                .start();
+    }
+
+    /** Like {@link io.murmuration.GroupClient#awaitChange}. */
+    public <R> CompletableFuture<Versioned<R>> awaitChange(Query<R> query, @Nullable String version, Duration timeout) {
+        return new PageWait<R, Versioned<R>>(
+                        this,
+                        query,
+                        countdown(timeout),
+                        answer -> Optional.of(versioned(query, answer))
+                                .filter(now -> !now.version().equals(version)))
+                .start();
+    }
+
+    private <R> Versioned<R> versioned(Query<R> query, R answer) {
+        try {
+            return new Versioned<>(answer, codecs.apply(0).versionOf(Objects.requireNonNull(answer)));
+        } catch (RuntimeException unencodable) {
+            throw failed(query, unencodable);
+        }
+    }
+
+    NotAppliedException failed(Query<?> query, Throwable cause) {
+        NotAppliedException failed = new NotAppliedException.QueryFailed("The query "
+                + query.getClass().getSimpleName() + " of the service " + definition.name() + " failed: " + cause);
+        failed.addSuppressed(cause);
+        return failed;
+    }
+
+    /** Supplies the time that is left, which may be negative. */
+    private Supplier<Duration> countdown(Duration timeout) {
+        long began = scheduler.nanos();
+        return () -> timeout.minusNanos(scheduler.nanos() - began);
+    }
+}

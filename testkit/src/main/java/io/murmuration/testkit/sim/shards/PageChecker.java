@@ -1,0 +1,45 @@
+package io.murmuration.testkit.sim.shards;
+
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Page;
+import io.murmuration.testkit.sim.node.Invariant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks a merged page against the states that the shards had during its call. */
+final class PageChecker {
+    /** A page with fewer of the simulator's small rows cannot have ended at its size. */
+    private static final int ENTITIES_BELOW_SIZE = 50;
+
+    private PageChecker() {}
+
+    /** {@code states} has those of each shard that the call may have read. */
+    static void require(KeyRange range, Page<Object> page, List<List<Object>> states) {
+        List<String> keys =
+                new ArrayList<>(page.entries().stream().map(Page.Entry::key).toList());
+        int count = keys.size();
+        page.next().ifPresent(keys::add);
+        String what = range + " was answered with " + page;
+        if (!keys.equals(keys.stream().distinct().sorted(KeyRange::compare).toList())
+                || count > range.limit()
+                || (page.next().isPresent() && count < Math.min(range.limit(), ENTITIES_BELOW_SIZE))) {
+            throw Invariant.TRUE_READ.violatedBy(what + ", which has the wrong order or length.");
+        }
+        KeyRange covered = new KeyRange(range.from(), page.next().or(range::until), KeyRange.LIMIT_MAX);
+        int explained = 0;
+        for (List<Object> ofShard : states) {
+            explained += ofShard.stream()
+                    .map(state -> ((Entities<?>) state).page(covered).entries())
+                    .filter(page.entries()::containsAll)
+                    .mapToInt(List::size)
+                    .max()
+                    .orElseThrow(() -> Invariant.TRUE_READ.violatedBy(
+                            what + ", which lacks entities of a shard whose states were " + ofShard + "."));
+        }
+        if (explained != count) {
+            throw Invariant.TRUE_READ.violatedBy(
+                    what + ", but the shards had only " + explained + " of these entities.");
+        }
+    }
+}
