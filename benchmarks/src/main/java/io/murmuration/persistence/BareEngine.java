@@ -41,7 +41,8 @@ public final class BareEngine implements AutoCloseable {
     public static BareEngine open(Path folder, int groups, long keptBytes) throws IOException {
         JournalSettings settings =
                 JournalSettings.of(JournalSettings.SEGMENT_BYTES_DEFAULT, JournalSettings.QUEUE_BYTES_DEFAULT);
-        Journal journal = Journal.open(new LocalDisk(), Files.createDirectory(folder), UUID.randomUUID(), settings);
+        Journal journal =
+                Journal.open(new LocalDisk(), Files.createDirectory(folder), UUID.randomUUID(), settings, null, false);
         BareEngine engine = new BareEngine(journal, keptBytes);
         for (int i = 0; i < groups; i++) {
             engine.streams.add(engine.new Stream("engine|" + i));

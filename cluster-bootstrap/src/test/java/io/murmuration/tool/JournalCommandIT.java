@@ -434,7 +434,8 @@ final class JournalCommandIT {
             assertThat(result(replica.ask(new Sum.Add(1, "still runs"), LONG))).isPositive();
 
             try (Stream<Path> files = Files.walk(data)) {
-                for (Path file : files.toList()) {
+                // This order copies durable.mark before the journal.
+                for (Path file : files.sorted().toList()) {
                     Files.copy(file, copied.resolve(data.relativize(file).toString()));
                 }
             }

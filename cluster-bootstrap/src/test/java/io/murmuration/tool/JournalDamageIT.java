@@ -41,8 +41,6 @@ final class JournalDamageIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** A segment's header takes 64 bytes. */
-    private static final int SMALLEST_RECORD_OFFSET = 64;
-
     @TempDir
     private static Path parent;
 
@@ -179,7 +177,8 @@ final class JournalDamageIT {
         Path file = newest(torn);
         int end = used(file);
         byte[] bytes = Files.readAllBytes(file);
-        bytes[end - 1] ^= 1;
+        bytes = Arrays.copyOf(bytes, Math.max(bytes.length, end + 8));
+        Arrays.fill(bytes, end, end + 8, (byte) 1); // half of the next record's header
         Files.write(file, bytes);
 
         Answer text = verified(torn);
@@ -191,7 +190,7 @@ final class JournalDamageIT {
                 .contains("ok: ")
                 .doesNotContain("damaged", "lost");
         assertThat(tail.path("file").asText()).isEqualTo(file.toString());
-        assertThat(tail.path("offset").asInt()).isBetween(SMALLEST_RECORD_OFFSET, end - 1);
+        assertThat(tail.path("offset").asInt()).isEqualTo(end);
     }
 
     @Test

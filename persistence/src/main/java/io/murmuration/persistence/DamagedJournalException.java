@@ -30,7 +30,16 @@ public final class DamagedJournalException extends StorageException {
 
     /** For the journal, not for applications: reports what is wrong at an offset of a file. */
     public DamagedJournalException(Path file, long offset, String finding) {
-        this(file, offset, finding, "", " " + REMEDY);
+        this(file, offset, finding, REMEDY);
+    }
+
+    /**
+     * For the journal, not for applications: reports a finding that has its own remedy.
+     *
+     * @since 0.4.0
+     */
+    public DamagedJournalException(Path file, long offset, String finding, String remedy) {
+        this(file, offset, finding, "", " " + remedy);
     }
 
     private DamagedJournalException(Path file, long offset, String finding, String extent, String remedy) {
@@ -47,6 +56,10 @@ public final class DamagedJournalException extends StorageException {
     public static DamagedJournalException foreignFile(Path file) {
         String finding = "this file does not belong to the journal; move it elsewhere and start the node again.";
         return new DamagedJournalException(file, 0, finding, "", "");
+    }
+
+    String remedy() {
+        return remedy.strip();
     }
 
     /** Describes what is wrong at the offset. */

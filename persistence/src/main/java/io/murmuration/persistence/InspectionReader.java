@@ -6,6 +6,7 @@ import io.murmuration.persistence.JournalInspection.SegmentFile;
 import io.murmuration.persistence.JournalInspection.SnapshotEntry;
 import io.murmuration.persistence.JournalInspection.TornTail;
 import io.murmuration.persistence.JournalInspection.Use;
+import io.murmuration.persistence.directory.AcceptedLoss;
 import io.murmuration.persistence.directory.DataDirectory;
 import io.murmuration.persistence.directory.Identity;
 import io.murmuration.persistence.directory.Storage;
@@ -13,6 +14,7 @@ import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
 import io.murmuration.persistence.disk.VolumeEntries;
 import io.murmuration.persistence.journal.DamageSurvey;
+import io.murmuration.persistence.journal.DurableMark;
 import io.murmuration.persistence.journal.JournalFiles;
 import io.murmuration.persistence.journal.JournalIndex;
 import io.murmuration.persistence.journal.JournalSettings;
@@ -56,6 +58,7 @@ final class InspectionReader {
             JournalSettings.of(JournalSettings.SEGMENT_BYTES_DEFAULT, JournalSettings.QUEUE_BYTES_DEFAULT);
     private final List<Damage> damages = new ArrayList<>();
     private final List<SegmentFile> segments = new ArrayList<>();
+    private @Nullable Damage lostEnd;
 
     InspectionReader(Disk disk, Path folder) {
         this.disk = disk;
@@ -105,10 +108,17 @@ final class InspectionReader {
         TornTail tornTail = null;
         Salvage salvage;
         try {
-            Recovery.Recovered recovered = Recovery.read(place, files.numbers());
+            AcceptedLoss accepted = new AcceptedLoss(disk, folder);
+            Recovery.Recovered recovered =
+                    Recovery.read(place, files.numbers(), DurableMark.read(disk, folder), accepted.exists());
             index = recovered.index();
             salvage = Salvage.counting(index);
-            DamageSurvey.of(place, files.numbers(), salvage);
+            DamageSurvey survey = DamageSurvey.of(place, files.numbers(), salvage);
+            DamagedJournalException loss = accepted.exists() ? accepted.refusal() : recovered.lostEnd();
+            if (loss != null && lostEnd == null) {
+                lostEnd = add(loss);
+                lost = lost(survey);
+            }
             Segment last = recovered.last();
             if (last != null && recovered.torn()) {
                 tornTail = new TornTail(last.id().in(journal).toString(), last.end());
@@ -116,9 +126,7 @@ final class InspectionReader {
             describe(files, salvage, recovered.superseded());
         } catch (DamagedJournalException refusal) {
             salvage = Salvage.collecting(files.numbers());
-            lost = DamageSurvey.of(place, files.numbers(), salvage).lost().stream()
-                    .map(each -> new Lost(each.name(), each.from(), each.to()))
-                    .toList();
+            lost = lost(DamageSurvey.of(place, files.numbers(), salvage));
             index = salvage.index();
             add(refusal);
             salvage.damages().forEach(this::add);
@@ -127,7 +135,13 @@ final class InspectionReader {
         List<SnapshotEntry> snapshots = snapshots();
         String node = identity == null ? "" : identity.node();
         return new JournalInspection.Contents(
-                node, place, index, List.copyOf(segments), snapshots, List.copyOf(damages), lost, tornTail);
+                node, place, index, List.copyOf(segments), snapshots, List.copyOf(damages), lost, tornTail, lostEnd);
+    }
+
+    private static List<Lost> lost(DamageSurvey survey) {
+        return survey.lost().stream()
+                .map(each -> new Lost(each.name(), each.from(), each.to()))
+                .toList();
     }
 
     private @Nullable Identity identity() throws IOException {
@@ -140,7 +154,11 @@ final class InspectionReader {
     }
 
     private void refuseUnused(JournalFiles files, @Nullable Identity identity) throws IOException {
-        if (identity == null && damages.isEmpty() && files.foreign().isEmpty() && files.isUnused(disk, journal)) {
+        if (identity == null
+                && damages.isEmpty()
+                && files.foreign().isEmpty()
+                && files.isUnused(disk, journal)
+                && !disk.exists(folder.resolve(DurableMark.FILE))) {
             throw new StorageException("The data directory " + folder
                     + " holds no data yet, because the node's first start did not complete. Start the node, or"
                     + " specify the directory of a node that has run.");
@@ -151,7 +169,9 @@ final class InspectionReader {
         try {
             Storage.refuseIncomplete(disk, folder, journal, files, identity);
         } catch (DamagedJournalException e) {
-            add(e);
+            Damage damage = add(e);
+            // With an identity, it is the segments that are missing.
+            lostEnd = identity == null ? null : damage;
         }
     }
 
@@ -172,12 +192,14 @@ final class InspectionReader {
         return new UUID(0, 0);
     }
 
-    private void add(DamagedJournalException damage) {
+    private Damage add(DamagedJournalException damage) {
+        Damage found = new Damage(damage.file(), damage.offset(), damage.finding(), damage.remedy());
         boolean known = damages.stream()
                 .anyMatch(each -> each.file().equals(damage.file()) && each.offset() == damage.offset());
         if (!known) {
-            damages.add(new Damage(damage.file(), damage.offset(), damage.finding(), DamagedJournalException.REMEDY));
+            damages.add(found);
         }
+        return found;
     }
 
     private void describe(JournalFiles files, Salvage salvage, long superseded) throws IOException {

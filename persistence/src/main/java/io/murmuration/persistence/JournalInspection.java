@@ -43,7 +43,8 @@ public final class JournalInspection implements AutoCloseable {
             List<SnapshotEntry> snapshots,
             List<Damage> damages,
             List<Lost> lost,
-            @Nullable TornTail tornTail) {}
+            @Nullable TornTail tornTail,
+            @Nullable Damage lostEnd) {}
 
     /** The role of a file in the journal directory. */
     public enum Use {
@@ -269,6 +270,16 @@ public final class JournalInspection implements AutoCloseable {
      */
     public @Nullable TornTail tornTail() {
         return contents.tornTail();
+    }
+
+    /**
+     * Returns the evidence that the journal ends before records that were durable, as after an incomplete copy.
+     *
+     * @return one of the {@link #damages}; null if the end is intact, or the remaining records are corrupt too
+     * @since 0.4.0
+     */
+    public @Nullable Damage lostEnd() {
+        return contents.lostEnd();
     }
 
     /**

@@ -5,6 +5,7 @@ import io.murmuration.persistence.directory.Identity;
 import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.directory.TableFolder;
 import io.murmuration.persistence.disk.Disk;
+import io.murmuration.persistence.journal.DurableMark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,8 +105,10 @@ final class NewDirectory {
         for (Path group : TableFolder.groups(disk, folder)) {
             disk.forceFolder(group);
         }
-        if (disk.exists(folder.resolve(Identity.FILE))) {
-            disk.delete(folder.resolve(Identity.FILE));
+        for (String name : List.of(DurableMark.FILE, Identity.FILE)) {
+            if (disk.exists(folder.resolve(name))) {
+                disk.delete(folder.resolve(name));
+            }
         }
         disk.forceFolder(folder);
     }

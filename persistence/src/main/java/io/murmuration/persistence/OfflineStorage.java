@@ -77,6 +77,21 @@ public final class OfflineStorage implements AutoCloseable {
     }
 
     /**
+     * Opens a data directory whose journal has {@linkplain JournalInspection#lostEnd lost its end}. No node starts on
+     * it until {@code murmuration recover --accept-loss} has recovered or erased each of its replicas.
+     *
+     * @param folder the directory
+     * @param node the node that owns it
+     * @return the storage, which the caller must close
+     * @throws StorageException if the directory is in use, unusable or corrupt in another way
+     * @since 0.4.0
+     */
+    public static OfflineStorage openAcceptingLoss(Path folder, String node) {
+        Disk disk = MurmurationStorage.disks.apply(new LocalDisk());
+        return new OfflineStorage(disk, folder, Storage.open(disk, folder, node, SETTINGS, true), null);
+    }
+
+    /**
      * Checks that {@link #create} accepts a directory, without changing it.
      *
      * @param folder the directory
@@ -107,7 +122,7 @@ public final class OfflineStorage implements AutoCloseable {
         try {
             directory.begin();
             return new OfflineStorage(
-                    disk, folder, Storage.openLocked(disk, absolute, node, SETTINGS, lock), directory);
+                    disk, folder, Storage.openLocked(disk, absolute, node, SETTINGS, lock, false), directory);
         } catch (IOException | RuntimeException e) {
             DiskIo.closeAfter(e, lock);
             throw e;
@@ -258,6 +273,11 @@ public final class OfflineStorage implements AutoCloseable {
                 storage.journal().close();
                 incomplete.abandon();
             }
+        }
+        // No request waits for the final update of the mark, so nothing else would report its failure.
+        Throwable failure = storage.journal().failure();
+        if (failure != null) {
+            throw new IOException(failure.getMessage(), failure);
         }
     }
 

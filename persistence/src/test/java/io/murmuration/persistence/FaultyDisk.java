@@ -58,6 +58,7 @@ public final class FaultyDisk implements Disk {
     private boolean full;
     private boolean forceIgnored;
     private int secondForces;
+    private volatile Runnable beforeSegmentForce = () -> {};
 
     public FaultyDisk(Path... existingFolders) {
         this(new DiskImage(Set.of(existingFolders)), false);
@@ -88,6 +89,11 @@ public final class FaultyDisk implements Disk {
     public FaultyDisk ignoringForce() {
         forceIgnored = true;
         return this;
+    }
+
+    /** Runs an action before each later fsync of a segment, on the thread that calls it. */
+    public void beforeSegmentForce(Runnable action) {
+        beforeSegmentForce = action;
     }
 
     public synchronized List<String> operations() {
@@ -316,6 +322,9 @@ public final class FaultyDisk implements Disk {
 
         @Override
         public void force(boolean metadata) throws IOException {
+            if (path.toString().contains(".wal")) {
+                beforeSegmentForce.run();
+            }
             synchronized (FaultyDisk.this) {
                 if (inode.forceFailed) {
                     secondForces++;

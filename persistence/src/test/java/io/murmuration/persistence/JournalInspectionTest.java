@@ -274,6 +274,7 @@ final class JournalInspectionTest {
         }
         int begin = lastRecord(disk, 1);
         disk.tamper(segment(1), content -> Arrays.copyOf(content, begin + 20));
+        JournalFixture.markBefore(disk, begin);
 
         JournalInspection inspection = inspect(disk);
 
@@ -309,6 +310,7 @@ final class JournalInspectionTest {
             write(storage, "a", 1, "one");
         }
         int begin = tearTheFirstOfThreeOfOneGroup(disk, ONE_SEGMENT, 2);
+        JournalFixture.markBefore(disk, begin);
 
         JournalInspection inspection = inspect(disk);
 

@@ -7,6 +7,7 @@ import io.murmuration.persistence.directory.Identity;
 import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.directory.TableFolder;
 import io.murmuration.persistence.disk.LocalDisk;
+import io.murmuration.persistence.journal.DurableMark;
 import io.murmuration.persistence.journal.JournalFixture;
 import io.murmuration.persistence.journal.SegmentId;
 import io.murmuration.persistence.snapshot.SnapshotFolder;
@@ -147,6 +148,7 @@ final class VolumeEntriesTest {
     @Test
     void aRestoreAcceptsWhatAnInterruptedFirstStartLeaves() throws Exception {
         open().close();
+        Files.delete(folder.resolve(DurableMark.FILE));
         Files.move(folder.resolve(Identity.FILE), folder.resolve(Identity.UNFINISHED_FILE));
 
         try (OfflineStorage storage = restore()) {
@@ -163,6 +165,7 @@ final class VolumeEntriesTest {
         try (Storage storage = open()) {
             JournalFixture.write(storage, "a", 1, "one");
         }
+        Files.delete(folder.resolve(DurableMark.FILE));
         Files.delete(folder.resolve(Identity.FILE));
         List<Path> before = tree();
 

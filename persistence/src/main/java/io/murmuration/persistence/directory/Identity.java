@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of {@code node.id}, a small text file that binds a data directory to its node.
  *
- * <p>It is written last on first use, so its presence proves that the journal was completely created.
+ * <p>It is written after the first segment, so its presence proves that the journal was completely created.
  *
  * @param journal a random id, chosen once and stored in every segment header
  */
@@ -66,19 +66,7 @@ public record Identity(String node, UUID journal) {
 
     /** Makes the identity durable in a directory that has none. */
     void write(Disk disk, Path folder) throws IOException {
-        Path unfinished = folder.resolve(UNFINISHED_FILE);
-        if (disk.exists(unfinished)) {
-            disk.delete(unfinished);
-        }
-        try (Disk.File file = disk.create(unfinished)) {
-            DiskIo.writeFully(file, ByteBuffer.wrap(text().getBytes(StandardCharsets.UTF_8)), 0);
-            file.force(true);
-        } catch (IOException e) {
-            DiskIo.deleteAfter(e, disk, unfinished);
-            throw e;
-        }
-        disk.rename(unfinished, folder.resolve(FILE));
-        disk.forceFolder(folder);
+        DiskIo.replace(disk, folder, FILE, StandardCharsets.UTF_8.encode(text()));
     }
 
     private String text() {

@@ -6,10 +6,12 @@ import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
 import io.murmuration.persistence.disk.DiskSpace;
 import io.murmuration.persistence.disk.FolderInUseException;
+import io.murmuration.persistence.journal.DurableMark;
 import io.murmuration.persistence.journal.Journal;
 import io.murmuration.persistence.journal.JournalFiles;
 import io.murmuration.persistence.journal.JournalIndex;
 import io.murmuration.persistence.journal.JournalSettings;
+import io.murmuration.persistence.journal.LostEnd;
 import io.murmuration.persistence.journal.SegmentId;
 import io.murmuration.persistence.journal.SegmentWriter;
 import io.murmuration.persistence.snapshot.SnapshotFolder;
@@ -20,6 +22,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An open data directory: its lock, its journal and its snapshots.
@@ -39,6 +43,8 @@ public final class Storage implements AutoCloseable {
      */
     private static final int NODE_NAME_LENGTH_MAX = 91;
 
+    private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
+
     private final Closeable lock;
     private final Journal journal;
     private final SnapshotFolder snapshots;
@@ -57,6 +63,11 @@ public final class Storage implements AutoCloseable {
      * @throws StorageException if the directory cannot be used, is in use, belongs to another node or is corrupt
      */
     public static Storage open(Disk disk, Path folder, String node, JournalSettings settings) {
+        return open(disk, folder, node, settings, false);
+    }
+
+    /** With {@code acceptLoss}, it also opens a journal that has lost its end, and begins an {@link AcceptedLoss}. */
+    public static Storage open(Disk disk, Path folder, String node, JournalSettings settings, boolean acceptLoss) {
         requireName(node);
         Path absolute = folder.toAbsolutePath().normalize();
         try {
@@ -64,7 +75,7 @@ public final class Storage implements AutoCloseable {
             Closeable lock = disk.lock(absolute.resolve(LOCK_FILE));
             try {
                 DataDirectory.refuseInterruptedRestore(disk, absolute);
-                return openLocked(disk, absolute, node, settings, lock);
+                return openLocked(disk, absolute, node, settings, lock, acceptLoss);
             } catch (IOException | RuntimeException e) {
                 DiskIo.closeAfter(e, lock);
                 throw e;
@@ -84,7 +95,8 @@ public final class Storage implements AutoCloseable {
         }
     }
 
-    public static Storage openLocked(Disk disk, Path folder, String node, JournalSettings settings, Closeable lock)
+    public static Storage openLocked(
+            Disk disk, Path folder, String node, JournalSettings settings, Closeable lock, boolean acceptLoss)
             throws IOException {
         Identity known = Identity.read(disk, folder);
         if (known != null && !known.node().equals(node)) {
@@ -92,23 +104,46 @@ public final class Storage implements AutoCloseable {
                     + ", but this is node " + node
                     + ". Set murmuration.data-dir to this node's directory, or correct murmuration.node.");
         }
+        AcceptedLoss loss = new AcceptedLoss(disk, folder);
+        if (acceptLoss) {
+            loss.begin();
+        } else if (loss.exists()) {
+            throw loss.refusal();
+        }
         Path journalFolder = folder.resolve(JOURNAL_FOLDER);
         Path snapshotFolder = folder.resolve(SNAPSHOT_FOLDER);
         createIfMissing(disk, journalFolder);
         createIfMissing(disk, snapshotFolder);
         Identity identity = known == null ? new Identity(node, UUID.randomUUID()) : known;
-        prepareJournalFolder(disk, folder, journalFolder, known);
+        if (known == null || !acceptLoss) {
+            prepareJournalFolder(disk, folder, journalFolder, known);
+        }
+        DurableMark mark = readMark(disk, folder, identity);
         SnapshotFolder snapshots = SnapshotFolder.open(disk, snapshotFolder, settings.checksums());
-        Journal journal = Journal.open(disk, journalFolder, identity.journal(), settings);
+        Journal journal = Journal.open(disk, journalFolder, identity.journal(), settings, mark, acceptLoss);
         try {
             if (known == null) {
                 identity.write(disk, folder);
             }
+            journal.keepMarkIn(folder);
             return new Storage(lock, journal, snapshots);
         } catch (IOException | RuntimeException e) {
             DiskIo.closeAfter(e, journal);
             throw e;
         }
+    }
+
+    private static @Nullable DurableMark readMark(Disk disk, Path folder, Identity identity) throws IOException {
+        DurableMark mark = DurableMark.read(disk, folder);
+        Path file = folder.resolve(DurableMark.FILE);
+        if (mark == null ? disk.exists(file) : !mark.journal().equals(identity.journal())) {
+            LOG.warn(
+                    "[journal] cannot check that the journal is complete (its mark is corrupt or from another journal,"
+                            + " and will be replaced; if the directory is a copy,"
+                            + " compare it with the original) file={}",
+                    file);
+        }
+        return mark;
     }
 
     /** Distinguishes a first start, even an interrupted one, from a directory that has lost files. */
@@ -127,7 +162,7 @@ public final class Storage implements AutoCloseable {
             Disk disk, Path folder, Path journalFolder, JournalFiles files, @Nullable Identity known)
             throws IOException {
         if (known != null && files.numbers().isEmpty()) {
-            throw new DamagedJournalException(
+            throw LostEnd.at(
                     journalFolder,
                     0,
                     "the journal of node " + known.node() + " existed here, but all its segments are gone.");
@@ -135,6 +170,15 @@ public final class Storage implements AutoCloseable {
         if (known == null && !files.isUnused(disk, journalFolder)) {
             throw new DamagedJournalException(
                     folder.resolve(Identity.FILE), 0, "the file is missing although the directory holds a journal.");
+        }
+        if (known == null && disk.exists(folder.resolve(DurableMark.FILE))) {
+            throw new DamagedJournalException(
+                    folder.resolve(Identity.FILE),
+                    0,
+                    "the file is missing, and so are the journal's records, although " + DurableMark.FILE
+                            + " shows that a node has run here.",
+                    "If the directory is an incomplete copy, copy it again."
+                            + " To replace the disk, use an empty directory.");
         }
     }
 

@@ -39,6 +39,23 @@ public final class DiskIo {
         return total;
     }
 
+    /** Creates or replaces a small file, atomically and durably. */
+    public static void replace(Disk disk, Path folder, String name, ByteBuffer content) throws IOException {
+        Path unfinished = folder.resolve(name + ".tmp");
+        if (disk.exists(unfinished)) {
+            disk.delete(unfinished);
+        }
+        try (Disk.File file = disk.create(unfinished)) {
+            writeFully(file, content, 0);
+            file.force(true);
+        } catch (IOException e) {
+            deleteAfter(e, disk, unfinished);
+            throw e;
+        }
+        disk.rename(unfinished, folder.resolve(name));
+        disk.forceFolder(folder);
+    }
+
     /** Closes a resource after a failed operation. A failure to close is added as suppressed. */
     public static void closeAfter(Throwable failure, AutoCloseable resource) {
         try {

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * The storage engine under the journal plugin: one write-ahead log for all persistence ids of a node.
  *
  * <p>An append or a deletion is acknowledged only when it is durable. The first I/O error is final: all pending and
- * later requests fail, and {@link #failed()} completes. Thread-safe; only {@link #open} and {@link #close} block.
+ * later requests fail, and {@link #failed()} completes. Thread-safe; only {@link #open}, {@link #keepMarkIn} and
+ * {@link #close} block.
  */
 public final class Journal implements AutoCloseable {
 
@@ -41,6 +44,9 @@ public final class Journal implements AutoCloseable {
     private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
     /** Once closed, another instance may own the directory and remove files that a replay here is still reading. */
     private volatile boolean closed;
+
+    private final CountDownLatch writerStopped = new CountDownLatch(1);
+    private volatile @Nullable MarkWriter marks;
 
     /** Receives replayed events. The buffer is valid only during the call. */
     @FunctionalInterface
@@ -62,19 +68,24 @@ public final class Journal implements AutoCloseable {
     /**
      * Recovers the journal in a directory and makes the recovered records durable.
      *
+     * @param mark how far it is known to have been durable, or null
+     * @param acceptLoss whether to continue with what is left if it has lost its end
      * @throws DamagedJournalException if there is any corruption other than a torn tail
      */
-    public static Journal open(Disk disk, Path folder, UUID id, JournalSettings settings) throws IOException {
+    public static Journal open(
+            Disk disk, Path folder, UUID id, JournalSettings settings, @Nullable DurableMark mark, boolean acceptLoss)
+            throws IOException {
         SegmentWriter.Place place = new SegmentWriter.Place(disk, folder, id, settings);
         // A rename by the previous process may not be durable yet. Fsync before deleting anything because of it.
         disk.forceFolder(folder);
         JournalFiles files = JournalFiles.list(disk, folder);
-        Recovery.Recovered recovered = Recovery.run(place, files.numbers());
-        deleteAll(disk, folder, leftovers(folder, files, recovered.superseded()));
+        Recovery.Recovered recovered = Recovery.run(place, files.numbers(), mark, acceptLoss);
+        // The numbers of lost segments are used again, so the old records in a spare file could become valid.
+        int sparesKept = acceptLoss ? 0 : JournalWriter.SPARES_MAX;
+        deleteAll(disk, folder, leftovers(folder, files, recovered.superseded(), sparesKept));
         JournalIndex index = recovered.index();
         Segment last = recovered.last();
-        List<Path> spares =
-                files.spares().stream().limit(JournalWriter.SPARES_MAX).toList();
+        List<Path> spares = files.spares().stream().limit(sparesKept).toList();
         SegmentWriter segment = writeFirstSegment(place, index, last, spares);
         try {
             if (last != null) {
@@ -107,6 +118,36 @@ public final class Journal implements AutoCloseable {
         } catch (IOException e) {
             DiskSpace.refuseIfFull(place.disk(), place.folder(), bytes, e);
             throw e;
+        }
+    }
+
+    /** Stores the {@link DurableMark}, and keeps it current on a thread of its own, so that no write waits for it. */
+    public void keepMarkIn(Path dataFolder) throws IOException {
+        marks = new MarkWriter(place.disk(), dataFolder, writer::durable);
+        Thread marker = new Thread(this::updateMarkPeriodically, "murmuration-journal-mark");
+        marker.setDaemon(true);
+        marker.start();
+    }
+
+    private void updateMarkPeriodically() {
+        try {
+            while (!writerStopped.await(place.settings().markIntervalMillis(), TimeUnit.MILLISECONDS)) {
+                updateMark();
+            }
+        } catch (InterruptedException | RuntimeException | Error e) {
+            fail("writing " + DurableMark.FILE, e);
+        }
+    }
+
+    /** One periodic update. */
+    void updateMark() {
+        MarkWriter current = marks;
+        try {
+            if (current != null && !failed.isDone()) {
+                current.update();
+            }
+        } catch (IOException e) {
+            fail("writing " + DurableMark.FILE, e);
         }
     }
 
@@ -184,8 +225,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /** The reason if the journal has failed permanently, otherwise null. */
-    @Nullable
-    Throwable failure() {
+    public @Nullable Throwable failure() {
         return failed.getNow(null);
     }
 
@@ -206,7 +246,10 @@ public final class Journal implements AutoCloseable {
         if (thread.isAlive()) {
             throw new IOException("the disk did not finish the pending writes within " + CLOSE_MILLIS_MAX + " ms");
         }
-        writer.close();
+        MarkWriter current = marks;
+        try (current) {
+            writer.close();
+        }
     }
 
     private void run() {
@@ -217,12 +260,18 @@ public final class Journal implements AutoCloseable {
                 writer.removeDeadSegments();
                 group.clear();
             }
+            MarkWriter current = marks;
+            if (current != null && !failed.isDone()) {
+                current.finish();
+            }
         } catch (Throwable e) {
             StorageException reason = fail("writing", e);
             group.forEach(request -> request.fail(reason));
             if (e instanceof VirtualMachineError error) {
                 throw error;
             }
+        } finally {
+            writerStopped.countDown();
         }
     }
 
@@ -240,9 +289,9 @@ public final class Journal implements AutoCloseable {
         return reason;
     }
 
-    private static List<Path> leftovers(Path folder, JournalFiles files, long superseded) {
+    private static List<Path> leftovers(Path folder, JournalFiles files, long superseded, int sparesKept) {
         List<Path> leftovers = new ArrayList<>(files.unfinished());
-        files.spares().stream().skip(JournalWriter.SPARES_MAX).forEach(leftovers::add);
+        files.spares().stream().skip(sparesKept).forEach(leftovers::add);
         if (superseded != 0) {
             leftovers.add(folder.resolve(SegmentId.fileName(superseded)));
         }

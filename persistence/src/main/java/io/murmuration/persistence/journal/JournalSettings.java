@@ -15,6 +15,7 @@ import java.util.zip.Checksum;
  * @param groupBytes the most bytes per fsync; a single request may exceed it
  * @param preallocatedBytes how far zeros are written ahead of the end of the log
  * @param salts supplies the random part of a segment's identity
+ * @param markIntervalMillis the pause between updates of the {@link DurableMark}
  */
 public record JournalSettings(
         long segmentBytes,
@@ -22,7 +23,8 @@ public record JournalSettings(
         int groupBytes,
         int preallocatedBytes,
         Supplier<? extends Checksum> checksums,
-        LongSupplier salts) {
+        LongSupplier salts,
+        long markIntervalMillis) {
 
     public static final long SEGMENT_BYTES_DEFAULT = 64L << 20;
     static final long SEGMENT_BYTES_MAX = 1L << 30;
@@ -31,6 +33,7 @@ public record JournalSettings(
 
     private static final int GROUP_BYTES = 4 << 20;
     private static final int PREALLOCATED_BYTES = 1 << 20;
+    private static final long MARK_INTERVAL_MILLIS = 500;
 
     public JournalSettings {
         if (segmentBytes < 1 || segmentBytes > SEGMENT_BYTES_MAX) {
@@ -50,6 +53,7 @@ public record JournalSettings(
                 GROUP_BYTES,
                 PREALLOCATED_BYTES,
                 CRC32C::new,
-                () -> ThreadLocalRandom.current().nextLong());
+                () -> ThreadLocalRandom.current().nextLong(),
+                MARK_INTERVAL_MILLIS);
     }
 }

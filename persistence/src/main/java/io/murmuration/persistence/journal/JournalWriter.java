@@ -35,6 +35,7 @@ final class JournalWriter {
     private final Map<StreamIndex, Long> pendingHighest = new HashMap<>();
     private final CopyForward copies;
     private SegmentWriter segment;
+    private volatile DurableMark durable;
     private final AtomicLong appendedBytes = new AtomicLong();
     private final AtomicLong copiedBytes = new AtomicLong();
     private volatile LongConsumer fsyncListener = nanos -> {};
@@ -53,6 +54,7 @@ final class JournalWriter {
         this.replaysRunning = replaysRunning;
         this.buffer = new GroupBuffer(place.settings());
         this.copies = new CopyForward(place, index);
+        this.durable = endOf(place, segment);
     }
 
     /** Carries out a group of requests and answers them. */
@@ -72,6 +74,7 @@ final class JournalWriter {
         if (appended > 0) {
             copies.addTo(buffer, segment.segment().id());
             long fsyncNanos = segment.append(buffer);
+            durable = endOf(place, segment);
             fsyncListener.accept(fsyncNanos);
         }
         publish();
@@ -79,6 +82,15 @@ final class JournalWriter {
         copiedBytes.addAndGet(buffer.bytes() - appended);
         answers.forEach(Runnable::run);
         answers.clear();
+    }
+
+    /** The position up to which the journal is fsynced. May be called on any thread. */
+    DurableMark durable() {
+        return durable;
+    }
+
+    private static DurableMark endOf(SegmentWriter.Place place, SegmentWriter segment) {
+        return new DurableMark(place.journal(), segment.segment().id(), segment.end());
     }
 
     /** Removes segments without a live record, unless a replay may still read them. */
@@ -132,6 +144,7 @@ final class JournalWriter {
                 SegmentWriter.following(place, index, segment.segment().id().number() + 1);
         segment.seal(buffer);
         segment = next;
+        durable = endOf(place, next);
         copies.look();
         removeDeadSegments();
     }

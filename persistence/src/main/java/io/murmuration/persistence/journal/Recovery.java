@@ -29,6 +29,7 @@ public final class Recovery {
     private final SequenceChain chain = new SequenceChain();
     private final Map<StreamIndex, CopiedPlaces> copies = new HashMap<>();
     private boolean torn;
+    private @Nullable DamagedJournalException lostEnd;
 
     private Recovery(SegmentWriter.Place place) {
         this.place = place;
@@ -40,13 +41,24 @@ public final class Recovery {
      * @param last the last segment, or null if there is none
      * @param superseded the segment that the last one has rewritten, which must be deleted; 0 if none
      * @param torn whether an incomplete, unacknowledged write follows the last segment's records
+     * @param lostEnd the evidence that durable records followed them, or null
      */
-    public record Recovered(JournalIndex index, @Nullable Segment last, long superseded, boolean torn) {}
+    public record Recovered(
+            JournalIndex index,
+            @Nullable Segment last,
+            long superseded,
+            boolean torn,
+            @Nullable DamagedJournalException lostEnd) {}
 
     /** Reads the segments, logs a warning for a torn tail, and adds the lost ranges to any corruption error. */
-    static Recovered run(SegmentWriter.Place place, SortedSet<Long> numbers) throws IOException {
+    static Recovered run(
+            SegmentWriter.Place place, SortedSet<Long> numbers, @Nullable DurableMark mark, boolean lossAccepted)
+            throws IOException {
         try {
-            Recovered recovered = read(place, numbers);
+            Recovered recovered = read(place, numbers, mark, lossAccepted);
+            if (recovered.lostEnd() != null && !lossAccepted) {
+                throw recovered.lostEnd();
+            }
             Segment last = recovered.last();
             if (last != null && recovered.torn()) {
                 LOG.warn(
@@ -61,14 +73,20 @@ public final class Recovery {
         }
     }
 
-    /** Reads the segments without logging. */
-    public static Recovered read(SegmentWriter.Place place, SortedSet<Long> numbers) throws IOException {
-        return new Recovery(place).run(numbers);
+    /**
+     * Reads the segments without logging. Once the end is lost, earlier events may be missing too, because their copies
+     * or the records that deleted them were lost with it.
+     */
+    public static Recovered read(
+            SegmentWriter.Place place, SortedSet<Long> numbers, @Nullable DurableMark mark, boolean lossAccepted)
+            throws IOException {
+        return new Recovery(place).run(numbers, mark, lossAccepted);
     }
 
-    private Recovered run(SortedSet<Long> numbers) throws IOException {
+    private Recovered run(SortedSet<Long> numbers, @Nullable DurableMark mark, boolean lossAccepted)
+            throws IOException {
         if (numbers.isEmpty()) {
-            return new Recovered(index, null, 0, false);
+            return new Recovered(index, null, 0, false, null);
         }
         long newest = numbers.last();
         Checkpoint facts = newestCheckpoint(newest);
@@ -88,9 +106,14 @@ public final class Recovery {
         }
         Segment last = readLast(newest);
         copies.forEach(index::merge);
-        refuseGaps(new ArrayList<>(new TreeSet<>(expected.keySet())), last);
+        if (lostEnd == null) {
+            lostEnd = LostEnd.before(mark, place, last);
+        }
+        if (lostEnd == null && !lossAccepted) {
+            refuseGaps(new ArrayList<>(new TreeSet<>(expected.keySet())), last);
+        }
         refuseImpossibleStreams(last);
-        return new Recovered(index, last, superseded, torn);
+        return new Recovered(index, last, superseded, torn && lostEnd == null, lostEnd);
     }
 
     private Checkpoint newestCheckpoint(long number) throws IOException {
@@ -124,13 +147,22 @@ public final class Recovery {
             Segment segment = new Segment(reader.header().id(), 0);
             index.add(segment);
             long end = readRecords(reader, segment, Long.MAX_VALUE);
-            torn = TailRule.isTorn(reader, end, reader.header().durableTo());
+            long durableTo = reader.header().durableTo();
+            torn = TailRule.isTorn(reader, end, durableTo);
+            if (end < durableTo) {
+                lostEnd = LostEnd.at(reader.path(), end, TailRule.beforeCreatedEnd(durableTo));
+            } else if (reader.at(end) != null) {
+                lostEnd = LostEnd.at(
+                        reader.path(),
+                        end,
+                        "the segment is sealed, so a later one must exist, but the directory has none.");
+            }
             segment.extendTo(end);
             return segment;
         }
     }
 
-    /** Indexes all intact records before {@code limit}, and returns where the last one ends. */
+    /** Indexes all intact records before {@code limit} or the seal, and returns where the last one ends. */
     private long readRecords(SegmentReader reader, Segment segment, long limit) throws IOException {
         SegmentReader.Found found = checkpointRecord(reader);
         takeCheckpoint(reader, Checkpoint.decode(found.body()));
@@ -138,7 +170,7 @@ public final class Recovery {
         long end = found.next();
         while (end < limit) {
             found = reader.at(end);
-            if (found == null) {
+            if (found == null || found.kind() == RecordKind.SEALED) {
                 return end;
             }
             take(reader, segment, found);
@@ -153,11 +185,7 @@ public final class Recovery {
             case STREAM -> addStream(reader, found.position(), body.getInt(), Checkpoint.readName(body));
             case EVENTS, COPIED -> takeEvents(reader, segment, found);
             case DELETED -> index.deleteTo(streamOf(reader, found.position(), body.getInt()), body.getLong());
-            case SEALED ->
-                throw new DamagedJournalException(
-                        reader.path(),
-                        found.position(),
-                        "the segment is sealed, so a later one must exist, but the directory has none.");
+            case SEALED -> throw new IllegalStateException("A seal ends the records of its segment.");
             case CHECKPOINT ->
                 throw new DamagedJournalException(
                         reader.path(), found.position(), "there is a second checkpoint in the middle of the segment.");

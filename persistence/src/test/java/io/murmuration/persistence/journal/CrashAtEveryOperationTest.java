@@ -37,7 +37,7 @@ final class CrashAtEveryOperationTest {
         assertThat(end.copiedBytes()).as("records are copied forward").isPositive();
         assertThat(whole.operations())
                 .as("files are written again")
-                .anyMatch(operation -> operation.startsWith("openForWriting"));
+                .anyMatch(operation -> operation.startsWith("openForWriting") && operation.endsWith(".spare"));
         int operations = whole.operations().size();
 
         List<String> wrong = Collections.synchronizedList(new ArrayList<>());

@@ -42,6 +42,7 @@ final class DamageTest {
             write(storage, "a", 3, "three, the last one, which is torn");
             end = endOf(disk, 1);
         }
+        JournalFixture.markBefore(disk, begin);
 
         for (int at = begin; at < end; at++) {
             for (boolean shortened : new boolean[] {false, true}) {
@@ -128,6 +129,7 @@ final class DamageTest {
             begin = endOf(disk, 1);
             write(storage, "a", 2, "two");
         }
+        JournalFixture.markBefore(disk, begin);
         int end = endOf(disk, 1);
 
         for (int at = begin; at < end; at++) {
@@ -296,7 +298,8 @@ final class DamageTest {
     }
 
     private static void fillWithSalt(FaultyDisk disk, long salt) throws Exception {
-        JournalSettings settings = new JournalSettings(400, 1 << 20, 4096, 600, java.util.zip.CRC32C::new, () -> salt);
+        JournalSettings settings = new JournalSettings(
+                400, 1 << 20, 4096, 600, java.util.zip.CRC32C::new, () -> salt, JournalFixture.NO_TIMER);
         try (Storage storage = Storage.open(disk, JournalFixture.FOLDER, "n1", settings)) {
             for (int i = 1; i <= 12; i++) {
                 write(storage, "a", i, "event " + i);

@@ -51,7 +51,8 @@ final class IoFailureTest {
 
             int confirmed = writeManyEvents(disk);
 
-            assertThat(confirmed).isLessThan(EVENTS);
+            // Only the mark is written after the last event.
+            assertThat(confirmed == EVENTS).isEqualTo(operations.get(at).equals("force durable.mark false"));
             assertThat(disk.secondForces()).as("%s", operations.get(at)).isZero();
             assertThat(disk.operations().subList(at + 1, disk.operations().size()))
                     .as("nothing is written after %s", operations.get(at))

@@ -3,10 +3,12 @@ package io.murmuration.persistence.journal;
 import io.murmuration.persistence.FaultyDisk;
 import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.Disk;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.zip.CRC32C;
 
@@ -16,11 +18,15 @@ public final class JournalFixture {
     public static final Path FOLDER = JournalScript.FOLDER;
     public static final Path JOURNAL = JournalScript.JOURNAL;
 
+    /** Periodic updates of the mark would make the order of disk operations random. */
+    static final long NO_TIMER = Long.MAX_VALUE;
+
     private JournalFixture() {}
 
     public static JournalSettings settings(long segmentBytes) {
         long[] salt = {0x5EED};
-        return new JournalSettings(segmentBytes, 1 << 20, 4096, 600, CRC32C::new, () -> salt[0] += 0x9E37_79B9L);
+        return new JournalSettings(
+                segmentBytes, 1 << 20, 4096, 600, CRC32C::new, () -> salt[0] += 0x9E37_79B9L, NO_TIMER);
     }
 
     public static Storage open(Disk disk, long segmentBytes) {
@@ -63,6 +69,14 @@ public final class JournalFixture {
 
     public static Path segment(long number) {
         return JOURNAL.resolve(SegmentId.fileName(number));
+    }
+
+    /** Moves the mark back to where a write begins, which is as far as it can be if a crash tears that write. */
+    public static void markBefore(FaultyDisk disk, long offset) throws IOException {
+        DurableMark mark = Objects.requireNonNull(DurableMark.read(disk, FOLDER));
+        disk.put(
+                FOLDER.resolve(DurableMark.FILE),
+                new DurableMark(mark.journal(), mark.segment(), offset).encode().array());
     }
 
     /** The numbers of the segments on the disk. */

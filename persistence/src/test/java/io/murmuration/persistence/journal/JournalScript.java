@@ -121,11 +121,19 @@ public final class JournalScript {
     /** Small sizes, so that a short script fills and removes segments. */
     JournalSettings settings() {
         long[] salt = {0x5EED};
-        return new JournalSettings(1500, 1 << 20, 4096, 600, checksums, () -> salt[0] += 0x9E37_79B9L);
+        return new JournalSettings(
+                1500, 1 << 20, 4096, 600, checksums, () -> salt[0] += 0x9E37_79B9L, JournalFixture.NO_TIMER);
     }
 
     Storage open(FaultyDisk disk) {
         return Storage.open(disk, FOLDER, "n1", settings());
+    }
+
+    /** Updates the mark at the worst moments: when records are written, but not yet durable. */
+    private Storage openUpdatingMark(FaultyDisk disk) {
+        Storage storage = open(disk);
+        disk.beforeSegmentForce(storage.journal()::updateMark);
+        return storage;
     }
 
     public static FaultyDisk emptyDisk() {
@@ -141,14 +149,14 @@ public final class JournalScript {
         @Nullable Storage storage = null;
         @Nullable Step running = null;
         try {
-            storage = open(disk);
+            storage = openUpdatingMark(disk);
             for (Step step : steps) {
                 running = step;
                 if (step instanceof Step.Restart) {
                     copiedBytes += storage.journal().copiedBytes();
                     storage.close();
                     failure = failure == null ? storage.journal().failure() : failure;
-                    storage = open(disk);
+                    storage = openUpdatingMark(disk);
                 } else {
                     await(issue(storage.journal(), step));
                     confirmed = after(confirmed, step, Integer.MAX_VALUE);

@@ -227,8 +227,8 @@ final class JournalTest {
     @Test
     void refusesWhatExceedsTheQueue() throws Exception {
         GatedDisk gated = new GatedDisk(disk);
-        JournalSettings settings =
-                new JournalSettings(ONE_SEGMENT, 600, 4096, 600, java.util.zip.CRC32C::new, () -> 42);
+        JournalSettings settings = new JournalSettings(
+                ONE_SEGMENT, 600, 4096, 600, java.util.zip.CRC32C::new, () -> 42, JournalFixture.NO_TIMER);
         try (Storage storage = Storage.open(gated, JournalFixture.FOLDER, "n1", settings)) {
             CountDownLatch gate = gated.holdForces();
             CompletableFuture<Void> first =

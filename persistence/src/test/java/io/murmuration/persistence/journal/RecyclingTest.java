@@ -37,7 +37,7 @@ final class RecyclingTest {
             List<String> later =
                     disk.operations().subList(before, disk.operations().size());
             assertThat(later).noneMatch(operation -> operation.startsWith("create"));
-            assertThat(later).anyMatch(operation -> operation.startsWith("openForWriting"));
+            assertThat(later).anyMatch(operation -> operation.matches("openForWriting .*spare"));
             assertThat(spares(disk)).isLessThanOrEqualTo(JournalWriter.SPARES_MAX);
         }
     }
@@ -47,7 +47,7 @@ final class RecyclingTest {
         try (Storage storage = open(disk, 20_000)) {
             churn(storage, 1, 1000);
         }
-        assertThat(disk.operations()).anyMatch(operation -> operation.startsWith("openForWriting"));
+        assertThat(disk.operations()).anyMatch(operation -> operation.matches("openForWriting .*spare"));
 
         String last = disk.operations().stream()
                 .filter(operation -> operation.startsWith("write "))
@@ -96,12 +96,12 @@ final class RecyclingTest {
 
         FaultyDisk left = disk.afterPowerFailure(Outage.DROP_UNFORCED, 0);
         try (Storage storage = open(left, SMALL)) {
-            assertThat(left.operations()).noneMatch(operation -> operation.startsWith("openForWriting"));
+            assertThat(left.operations()).noneMatch(operation -> operation.matches("openForWriting .*spare"));
             assertThat(spares(left)).isEqualTo(JournalWriter.SPARES_MAX);
 
             churn(storage, 81, 120);
 
-            assertThat(left.operations()).anyMatch(operation -> operation.startsWith("openForWriting"));
+            assertThat(left.operations()).anyMatch(operation -> operation.matches("openForWriting .*spare"));
         }
     }
 
@@ -126,6 +126,7 @@ final class RecyclingTest {
             content[groups[1] + 20] ^= 1;
             return content;
         });
+        JournalFixture.markBefore(disk, groups[1]);
 
         try (LogCapture log = new LogCapture(Recovery.class);
                 Storage storage = open(disk, SMALL)) {

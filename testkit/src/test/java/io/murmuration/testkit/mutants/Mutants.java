@@ -35,6 +35,7 @@ final class Mutants {
         all.addAll(SnapshotMutants.pulling());
         all.addAll(PipelineMutants.pipelining());
         all.addAll(OtherMutants.store());
+        all.addAll(JournalMutants.mark());
         all.addAll(OtherMutants.machine());
         all.addAll(ImageMutants.image());
         all.addAll(ImageMutants.expiry());

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.mutants;
 
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.persistence.StorageException;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.SimulatedCluster;
 import java.io.ByteArrayOutputStream;
@@ -47,6 +48,7 @@ final class PatchedCode {
     private static final String MAIN = "src/main/java/io/murmuration";
     private static final Path TESTS = MODULES.resolve("framework").resolve("src/test/java");
     private static final Path SIMULATOR_TESTS = MODULES.resolve("testkit").resolve("src/test/java");
+    private static final Path JOURNAL_TESTS = MODULES.resolve("persistence").resolve("src/test/java");
     private static final String SHARED = PatchedCode.class.getPackageName();
     private static final List<String> TRIALS = List.of(SimulatorTrial.class.getName(), Chain.class.getName());
 
@@ -106,7 +108,7 @@ final class PatchedCode {
     }
 
     private static Path source(String file) {
-        return Stream.of("framework", "sharding", "testkit")
+        return Stream.of("framework", "sharding", "testkit", "persistence")
                 .map(module -> MODULES.resolve(module).resolve(MAIN).resolve(file))
                 .filter(Files::exists)
                 .findFirst()
@@ -127,7 +129,9 @@ final class PatchedCode {
         int hash = unitTest.indexOf('#');
         Path root = unitTest.startsWith("io.murmuration.sharding.")
                 ? MODULES.resolve("sharding/src/test/java")
-                : unitTest.startsWith("io.murmuration.testkit.") ? SIMULATOR_TESTS : TESTS;
+                : unitTest.startsWith("io.murmuration.testkit.")
+                        ? SIMULATOR_TESTS
+                        : unitTest.startsWith("io.murmuration.persistence.") ? JOURNAL_TESTS : TESTS;
         return root.resolve(unitTest.substring(0, hash).replace('.', '/') + ".java");
     }
 
@@ -157,7 +161,7 @@ final class PatchedCode {
                 "-classpath",
                 classPath(),
                 "-sourcepath",
-                TESTS + File.pathSeparator + SIMULATOR_TESTS,
+                TESTS + File.pathSeparator + SIMULATOR_TESTS + File.pathSeparator + JOURNAL_TESTS,
                 "-proc:none",
                 "-nowarn",
                 "-Xlint:none");
@@ -178,6 +182,7 @@ final class PatchedCode {
                         ReplicatedLog.class,
                         SimulatedCluster.class,
                         ShardedGroup.class,
+                        StorageException.class,
                         TreePMap.class,
                         ActorSystem.class,
                         org.apache.pekko.actor.ActorSystem.class,
