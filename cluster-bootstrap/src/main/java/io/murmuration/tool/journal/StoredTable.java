@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * The entities of a stored snapshot.
  *
  * @param source the checkpoint or file that holds them, or null if the snapshot does
+ * @param snapshotBeginning the first bytes of the snapshot
  */
-public record StoredTable(TablePrefix prefix, @Nullable Path source) {
+public record StoredTable(TablePrefix prefix, @Nullable Path source, ByteBuffer snapshotBeginning) {
 
     /** The CRC32C of any bytes that end with their own. */
     private static final long RESIDUE = 0x4867_4BC7L;
@@ -41,7 +42,8 @@ public record StoredTable(TablePrefix prefix, @Nullable Path source) {
         String source = prefix.source();
         return new StoredTable(
                 prefix,
-                source.isEmpty() ? null : TableFolder.of(dataFolder, group).resolve(source));
+                source.isEmpty() ? null : TableFolder.of(dataFolder, group).resolve(source),
+                snapshot.beginning());
     }
 
     /** Like a node, the commands treat a snapshot that they cannot parse as one that they cannot use. */
@@ -87,6 +89,20 @@ public record StoredTable(TablePrefix prefix, @Nullable Path source) {
                 : null;
     }
 
+    /** Whether the snapshot's head ends with the file's, as far as the beginnings of both show. */
+    private boolean isEnclosed(TablePrefix file, byte[] fileBeginning) {
+        if (file.headBytes() > prefix.headBytes()) {
+            return false;
+        }
+        long offset = prefix.size() + prefix.headBytes() - file.headBytes();
+        long shown = Math.min(snapshotBeginning.limit() - offset, fileBeginning.length - file.size());
+        int length = (int) Math.min(file.headBytes(), shown);
+        return length <= 0
+                || snapshotBeginning
+                        .slice((int) offset, length)
+                        .equals(ByteBuffer.wrap(fileBeginning, file.size(), length));
+    }
+
     private @Nullable String fileProblem(Path file, ByteProgress progress) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             long size = Files.size(file);
@@ -100,7 +116,9 @@ public record StoredTable(TablePrefix prefix, @Nullable Path source) {
             if (stored == null || stored.snapshotBytes() != size || checksum.getValue() != RESIDUE) {
                 return "is truncated or corrupt";
             }
-            return stored.rows() == prefix.rows() && stored.rowBytes() == prefix.rowBytes()
+            return stored.rows() == prefix.rows()
+                            && stored.rowBytes() == prefix.rowBytes()
+                            && isEnclosed(stored, beginning)
                     ? null
                     : "belongs to another snapshot";
         }

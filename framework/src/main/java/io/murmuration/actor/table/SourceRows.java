@@ -1,5 +1,6 @@
 package io.murmuration.actor.table;
 
+import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
@@ -47,6 +48,21 @@ final class SourceRows implements AutoCloseable {
 
     RowCursor cursor() {
         return cursors.get();
+    }
+
+    /**
+     * Checks that an exhausted cursor has read the file of this snapshot. A restore or recovery encloses the head of
+     * that file at the end of the snapshot's head. A checkpoint has its index instead.
+     */
+    static void requireFileOf(TableEnvelope snapshot, RowCursor exhausted) {
+        if (exhausted instanceof FileCursor file) {
+            Blocks enclosed = file.reader.finish().head();
+            long size = snapshot.head().size();
+            if (enclosed.size() > size
+                    || !snapshot.head().slice(size - enclosed.size(), size).equals(enclosed)) {
+                throw TableFailed.corrupt(file.name + " belongs to another snapshot", null);
+            }
+        }
     }
 
     @Override

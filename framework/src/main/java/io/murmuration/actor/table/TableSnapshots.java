@@ -181,6 +181,7 @@ public final class TableSnapshots implements AutoCloseable {
                     settings.progress().accept(count);
                 }
             }
+            SourceRows.requireFileOf(envelope, rows);
         }
         if (count != envelope.rows() || bytes != envelope.rowBytes()) {
             throw TableFailed.corrupt(envelope.source() + " has other rows than its snapshot has counted", null);

@@ -30,7 +30,9 @@ public record TableEnvelope(long rows, long rowBytes, String source, Blocks head
     /** The size of the fields before the source. */
     public static final int PREFIX_BYTES = 2 + 3 * Long.BYTES;
 
-    /** Marks a source that is a file with a whole snapshot, as a restore writes it. Only its rows count. */
+    /**
+     * Marks a source that is a file with a whole snapshot, as a restore writes it. Its head is the end of this one's.
+     */
     public static final String FILE_SUFFIX = ".rows";
 
     /** Keeps a source within its directory. */
