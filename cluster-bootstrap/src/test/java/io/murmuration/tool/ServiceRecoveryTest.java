@@ -1,6 +1,7 @@
 package io.murmuration.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.core.model.Ballot;
@@ -11,6 +12,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.persistence.DyingDisk;
 import io.murmuration.persistence.JournalInspection;
 import io.murmuration.persistence.OfflineStorage;
 import io.murmuration.tool.journal.ReplicaFacts;
@@ -24,7 +26,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code recover --service} on data directories of the service "s". The nodes n2 and n3 are lost. */
@@ -153,6 +157,97 @@ final class ServiceRecoveryTest {
                 .contains("it holds s-0-of-1, s-placement");
         assertThat(recover("n1", "--lost", "n33").out()).contains("a member named n33");
         assertThat(changedGroups("n1")).isEmpty();
+    }
+
+    @Test
+    void aJournalThatLostItsEndOpensOnlyWhenEveryReplicaIsRecoveredOrErased() throws IOException {
+        try (OfflineStorage storage = OfflineStorage.open(root.resolve("n1"), "n1")) {
+            new SuccessorWriter(storage, "prepared", "n1").append(List.of(new StoreRecord.Prepared(id("n1"))));
+        }
+        store("n1", "alone", voters("n1"), 5);
+        store("n1", "s-0-of-1", voters("n1,n4,n5"), 5);
+        store("n1", "s-placement", voters("n1,n2,n3"), 5);
+        store("n1", "vanished", voters("n1,n4,n5"), 5);
+        ShortenedJournalIT.shorten(root.resolve("n1"), 0.999);
+
+        assertThat(recover("n1", "--confirm=s").exits(1).err()).contains("add --accept-loss");
+        refused("needs --accept-loss", "--confirm=s", "--erase-others");
+        assertThat(recover("n1", "--confirm=s", "--accept-loss", "--erase-others")
+                        .exits(1)
+                        .err())
+                .contains("only copy of group alone");
+        assertThat(recover("n1", "--accept-loss", "--json").exits(0).json().at("/lostEnd/others"))
+                .extracting(JsonNode::asText)
+                .containsExactly("alone", "prepared", "s-0-of-1");
+        assertThat(root.resolve("n1/recover.incomplete")).doesNotExist();
+
+        assertThat(actions(1, "n1", "--confirm=s", "--accept-loss")).containsExactly("has_majority", "recover");
+        assertThatThrownBy(() -> OfflineStorage.open(root.resolve("n1"), "n1")).hasMessageContaining("--accept-loss");
+        CommandRun.of(
+                        "recover",
+                        "--data-dir",
+                        root.resolve("n1"),
+                        "--group=alone",
+                        "--confirm=alone",
+                        "--accept-loss",
+                        "--erase-others")
+                .exits(0);
+
+        assertHoldsOnlyRecovered("alone", "s-placement");
+    }
+
+    @Test
+    void aVoterWhoseJournalLostItsEndCountsTowardNoSurvivorsMajority() throws IOException {
+        store("n1", "s-placement", voters("n1,n2,n4"), 5);
+        store("n4", "s-placement", voters("n1,n2,n4"), 5);
+        store("n1", "other", voters("n1,n4,n5"), 5);
+        ShortenedJournalIT.shorten(root.resolve("n1"), 0.999);
+        assertThat(recover("n1", "--confirm=s", "--accept-loss", "--erase-others")
+                        .exits(1)
+                        .err())
+                .contains("only copy of group s-placement");
+        Path plan = Files.writeString(
+                root.resolve("n1.json"),
+                recover("n1", "--accept-loss", "--json").out());
+
+        assertThat(actions(0, "n4", "--compare", plan, plan("n4"))).containsExactly("recover");
+        assertThat(actions(0, "n1", "--accept-loss", "--compare", plan, plan("n4")))
+                .containsExactly("other_survivor");
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(300)
+    void theAcceptanceOfALossCanBeRepeatedAfterAnInterruptionAnywhere() throws IOException {
+        Object[] options = {"--confirm=s", "--accept-loss", "--erase-others"};
+        boolean died = true;
+        for (int changes = 0; died; changes++) {
+            store("n1", "s-placement", voters("n1,n2,n3"), 2);
+            store("n1", "other", voters("n1,n4,n5"), 2);
+            store("n1", "vanished", voters("n1,n4,n5"), 2);
+            // After a restart, the checkpoint refers to the records that are then cut off.
+            OfflineStorage.open(root.resolve("n1"), "n1").close();
+            ShortenedJournalIT.shorten(root.resolve("n1"), 0.999);
+            try (DyingDisk disk = DyingDisk.after(changes)) {
+                recover("n1", options);
+                died = disk.died();
+            }
+            if (CommandRun.of("journal", "verify", root.resolve("n1")).code() != 0) {
+                recover("n1", options).exits(0);
+            }
+
+            assertHoldsOnlyRecovered("s-placement");
+            Files.move(root.resolve("n1"), root.resolve("done-" + changes));
+        }
+    }
+
+    private void assertHoldsOnlyRecovered(String... groups) throws IOException {
+        OfflineStorage.open(root.resolve("n1"), "n1").close();
+        assertThat(facts("n1"))
+                .filteredOn(each -> each.incarnation() != null)
+                .noneMatch(each -> id("n1").equals(each.incarnation()))
+                .extracting(each -> each.name().group())
+                .containsExactlyInAnyOrder(groups);
     }
 
     private void refused(String message, Object... options) {

@@ -1,5 +1,6 @@
 package io.murmuration.tool.journal;
 
+import io.murmuration.actor.replica.StoreActor;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
@@ -46,6 +47,20 @@ public record ReplicaFacts(
             return form.matches()
                     ? Optional.of(new Name(persistenceId, form.group(1), form.group(2)))
                     : Optional.empty();
+        }
+
+        /** The replicas of the directory's node, including those of which only snapshots are left. */
+        public static List<Name> withRecordsOrSnapshots(JournalInspection inspection) {
+            TreeSet<String> ids = new TreeSet<>();
+            inspection.streams().forEach(stream -> ids.add(stream.persistenceId()));
+            inspection.snapshots().forEach(snapshot -> ids.add(snapshot.persistenceId()));
+            return ids.stream()
+                    .flatMap(id -> of(id).stream())
+                    .filter(name -> name.node().equals(inspection.node()))
+                    .map(name ->
+                            new Name(StoreActor.persistenceId(name.group(), name.node()), name.group(), name.node()))
+                    .distinct()
+                    .toList();
         }
     }
 

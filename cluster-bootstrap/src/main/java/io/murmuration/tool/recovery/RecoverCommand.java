@@ -67,6 +67,9 @@ public final class RecoverCommand implements Callable<Integer> {
     private AdvanceOption advance;
 
     @Mixin
+    private LossOptions loss;
+
+    @Mixin
     private Output output;
 
     @Override
@@ -75,12 +78,16 @@ public final class RecoverCommand implements Callable<Integer> {
             requireMatch("--group", group);
             return recoverGroup(group);
         }
-        if (group != null || service == null || lost.isEmpty() || lost.stream().anyMatch(String::isBlank)) {
+        if (group != null
+                || service == null
+                || (lost.isEmpty() && !loss.accept)
+                || lost.stream().anyMatch(String::isBlank)) {
             throw CommandException.unusable("Pass either --group NAME, or --service NAME with --lost NODE,... and"
                     + " optionally --compare. Nothing was changed.");
         }
         requireMatch("--service", service);
-        return new ServiceRecovery(service, folder, advance, output).run(new TreeSet<>(lost), plans, confirm != null);
+        return new ServiceRecovery(service, folder, advance, loss, output)
+                .run(new TreeSet<>(lost), plans, confirm != null);
     }
 
     private void requireMatch(String option, String name) {
@@ -92,31 +99,38 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private int recoverGroup(String name) {
         Survivor survivor;
+        StaleReplicas stale;
         try (JournalInspection inspection = JournalInspection.of(folder)) {
+            stale = new StaleReplicas(inspection, loss, output);
             survivor = Survivor.read(inspection, name, new ByteProgress(output::progress));
         }
         EntryId start = survivor.start(advance);
-        ObjectNode result = describe(survivor, start).put("recovered", confirm != null);
+        ObjectNode result = describe(survivor, start, stale.lostEnd()).put("recovered", confirm != null);
+        stale.plan(List.of(name), List.of(), result);
         if (confirm == null) {
             output.line(
                     "Nothing was changed. To recover, copy the directory to a safe place, and run this again"
                             + " with --confirm %s.",
                     name);
         } else {
-            result.put("groupId", recover(survivor, start).toString());
+            result.put("groupId", recover(survivor, start, stale).toString());
         }
         output.document(result);
-        return ExitCodes.FINE;
+        return confirm != null && stale.blocksStart() ? ExitCodes.PROBLEM : ExitCodes.FINE;
     }
 
-    private UUID recover(Survivor survivor, EntryId start) {
+    private UUID recover(Survivor survivor, EntryId start, StaleReplicas stale) {
         String node = survivor.name().node();
         String name = survivor.name().group();
         output.progress("Recovering group " + name + " ...");
-        try (OfflineStorage storage = OfflineStorage.open(folder, node)) {
+        try (OfflineStorage storage = stale.openStorage()) {
             UUID id = survivor.recover(storage, start, new ByteProgress(output::progress));
             output.line("Recovered. Group %s now has the id %s, and %s is its only member.", name, id, node);
-            output.line("Start %s. %s", node, nextSteps(name));
+            stale.recovered(name, id);
+            stale.finish(storage);
+            if (!stale.blocksStart()) {
+                output.line("Start %s. %s", node, nextSteps(name));
+            }
             return id;
         } catch (IOException e) {
             throw Survivor.failure(e);
@@ -132,7 +146,7 @@ public final class RecoverCommand implements Callable<Integer> {
                         + " first run \"" + erase + "\" with its URL, and restart it.";
     }
 
-    private ObjectNode describe(Survivor survivor, EntryId start) {
+    private ObjectNode describe(Survivor survivor, EntryId start, boolean lostEnd) {
         Recovered journal = survivor.journal();
         String node = survivor.name().node();
         long last = journal.last().index();
@@ -163,19 +177,11 @@ public final class RecoverCommand implements Callable<Integer> {
                             + " have been acknowledged.",
                     survivor.commit() + 1, last);
         }
-        output.line(
-                "May be lost: %s",
-                others.isEmpty()
-                        ? "nothing, according to this node, which is the only member."
-                        : String.format(
-                                Locale.ROOT,
-                                "commands after index %,d that only %s stored, even acknowledged ones.",
-                                last,
-                                String.join(", ", others)));
+        output.line("May be lost: %s", mayBeLost(last, others, lostEnd));
         output.line(
                 "The group gets a new id, %s becomes its only member, and the log continues after index %,d.",
                 node, start.index());
-        List<String> warnings = warnings(survivor, others);
+        List<String> warnings = warnings(survivor, others, lostEnd);
         warnings.forEach(warning -> output.line("Warning: %s", warning));
         ObjectNode result = Output.object()
                 .put("group", survivor.name().group())
@@ -191,13 +197,21 @@ public final class RecoverCommand implements Callable<Integer> {
         return result;
     }
 
-    private static List<String> warnings(Survivor survivor, List<String> others) {
+    private static String mayBeLost(long last, List<String> others, boolean lostEnd) {
+        if (others.isEmpty() && !lostEnd) {
+            return "nothing, according to this node, which is the only member.";
+        }
+        String where = lostEnd ? "" : " that only " + String.join(", ", others) + " stored";
+        return String.format(Locale.ROOT, "commands after index %,d%s, even acknowledged ones.", last, where);
+    }
+
+    private static List<String> warnings(Survivor survivor, List<String> others, boolean lostEnd) {
         Members members = survivor.journal().members();
         List<String> warnings = new ArrayList<>();
-        if (others.isEmpty()) {
+        if (others.isEmpty() && !lostEnd) {
             warnings.add("A group of one starts without a recovery. If an earlier recovery was interrupted, it is"
                     + " complete.");
-        } else {
+        } else if (!others.isEmpty()) {
             warnings.add(
                     "Keep " + String.join(", ", others) + " stopped, and recover on one node only. If several members"
                             + " survive, choose the one with the highest term, and then the highest index.");

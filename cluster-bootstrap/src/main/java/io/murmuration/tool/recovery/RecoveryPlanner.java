@@ -127,10 +127,10 @@ final class RecoveryPlanner {
                 Action.RECOVER,
                 String.format(
                         Locale.ROOT,
-                        "Kept: up to index %,d in term %,d. May be lost: later commands that only %s stored.",
+                        "Kept: up to index %,d in term %,d. May be lost: later commands%s.",
                         best.lastIndex(),
                         best.lastTerm(),
-                        gone));
+                        best.members().contains(best.self()) ? " that only " + gone + " stored" : ""));
     }
 
     private Decision withoutState(String group, List<ReplicaSummary> unusable) {

@@ -57,6 +57,24 @@ record ReplicaSummary(
                 group, self, id, List.of(), 0, 0, members.voters(), members.outgoing(), members.learners(), obstacle);
     }
 
+    /**
+     * This replica after its journal has lost its end. Its log can be recovered, but it never votes again, so it gets
+     * an incarnation that no configuration contains.
+     */
+    ReplicaSummary stale() {
+        return new ReplicaSummary(
+                group,
+                new Peer(node(), new UUID(0, 0)),
+                id,
+                predecessors,
+                lastTerm,
+                lastIndex,
+                voters,
+                outgoing,
+                learners,
+                obstacle);
+    }
+
     String node() {
         return self.node();
     }

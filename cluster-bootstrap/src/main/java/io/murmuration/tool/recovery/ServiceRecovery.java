@@ -35,19 +35,20 @@ final class ServiceRecovery {
     private final Output output;
     private final ByteProgress progress;
     private final String node;
+    private final StaleReplicas stale;
     private final List<ReplicaSummary> replicas = new ArrayList<>();
     private final Map<String, Survivor> survivors = new HashMap<>();
     private final List<String> groups = new ArrayList<>();
 
     /** Reads the service's replicas from the directory. */
-    ServiceRecovery(String service, Path folder, AdvanceOption advance, Output output) {
+    ServiceRecovery(String service, Path folder, AdvanceOption advance, LossOptions loss, Output output) {
         this.service = service;
         this.folder = folder;
         this.advance = advance;
         this.output = output;
         this.progress = new ByteProgress(output::progress);
         try (JournalInspection inspection = JournalInspection.of(folder)) {
-            Survivor.requireIntactJournal(inspection);
+            this.stale = new StaleReplicas(inspection, loss, output);
             this.node = inspection.node();
             read(inspection);
         }
@@ -63,11 +64,22 @@ final class ServiceRecovery {
             UUID incarnation = facts.incarnation();
             if (!name.matches() || !facts.name().node().equals(node)) {
                 others.add(facts.name().group());
-            } else if (id != null && incarnation != null) {
+            } else if (id != null
+                    && incarnation != null
+                    && !stale.contains(facts.name().group())) {
                 if (name.group(1) != null) {
                     counts.add(Integer.valueOf(name.group(1)));
                 }
                 replicas.add(summarize(inspection, facts, new Peer(node, incarnation), id));
+            }
+        }
+        for (ReplicaFacts.Name each : ReplicaFacts.Name.withRecordsOrSnapshots(inspection)) {
+            Matcher name = form.matcher(each.group());
+            if (name.matches() && stale.contains(each.group())) {
+                if (name.group(1) != null) {
+                    counts.add(Integer.valueOf(name.group(1)));
+                }
+                addStale(inspection, each);
             }
         }
         if (replicas.isEmpty()) {
@@ -81,6 +93,17 @@ final class ServiceRecovery {
             }
         }
         groups.add(service + "-placement");
+    }
+
+    private void addStale(JournalInspection inspection, ReplicaFacts.Name name) {
+        try {
+            Survivor survivor = Survivor.read(inspection, name, progress);
+            survivors.put(name.group(), survivor);
+            replicas.add(ReplicaSummary.of(survivor).stale());
+        } catch (Survivor.Unusable unusable) {
+            // It has neither a state nor a vote, so the plan treats it as absent.
+            output.line("Warning: %s", String.valueOf(unusable.getMessage()));
+        }
     }
 
     private ReplicaSummary summarize(JournalInspection inspection, ReplicaFacts facts, Peer self, UUID id) {
@@ -108,15 +131,19 @@ final class ServiceRecovery {
         List<Decision> decisions = groups.stream().map(planner::decide).toList();
         List<String> warnings = warnings(planner, decisions, lost);
         print(decisions, lost, warnings);
+        ObjectNode result = SurvivorPlans.toJson(service, node, replicas);
+        stale.plan(groups(decisions, Action.RECOVER), groups(decisions, Action.UNDECIDED), result);
         Map<String, UUID> recovered = confirmed ? recover(decisions) : Map.of();
-        ObjectNode result = SurvivorPlans.toJson(service, node, replicas).put("recovered", !recovered.isEmpty());
+        result.put("recovered", !recovered.isEmpty());
         lost.forEach(result.putArray("lost")::add);
         ArrayNode rows = result.putArray("groups");
         decisions.forEach(decision -> rows.add(toJson(decision, recovered)));
         warnings.forEach(result.putArray("warnings")::add);
         conclude(decisions, confirmed);
         output.document(result);
-        return decisions.stream().anyMatch(each -> each.action().needsOperator()) ? ExitCodes.PROBLEM : ExitCodes.FINE;
+        boolean unfinished = (confirmed && stale.blocksStart())
+                || decisions.stream().anyMatch(each -> each.action().needsOperator());
+        return unfinished ? ExitCodes.PROBLEM : ExitCodes.FINE;
     }
 
     private List<String> warnings(RecoveryPlanner planner, List<Decision> decisions, Set<String> lost) {
@@ -126,7 +153,8 @@ final class ServiceRecovery {
                     + ". Check the spelling in --lost.");
         }
         if (count(decisions, Action.RECOVER) > 0) {
-            warnings.add("Keep " + String.join(", ", lost) + " stopped. Other shards are not rolled back, so a command"
+            warnings.add((lost.isEmpty() ? "" : "Keep " + String.join(", ", lost) + " stopped. ")
+                    + "Other shards are not rolled back, so a command"
                     + " between shards may have been applied on one side only.");
             if (!planner.unseen().isEmpty()) {
                 warnings.add("This plan was not compared with " + String.join(", ", planner.unseen()) + ". If " + node
@@ -150,23 +178,27 @@ final class ServiceRecovery {
                 var unused = start(decision); // Checks --advance-index before anything is printed or written.
             }
         }
-        output.line("Service %s on %s; lost nodes %s.", service, node, String.join(", ", lost));
+        output.line(
+                "Service %s on %s; lost nodes %s.", service, node, lost.isEmpty() ? "none" : String.join(", ", lost));
         output.table(rows);
         warnings.forEach(warning -> output.line("Warning: %s", warning));
     }
 
     private Map<String, UUID> recover(List<Decision> decisions) {
         Map<String, UUID> recovered = new HashMap<>();
-        try (OfflineStorage storage = OfflineStorage.open(folder, node)) {
+        try (OfflineStorage storage = stale.openStorage()) {
             for (Decision decision : decisions) {
                 Survivor survivor = survivors.get(decision.group());
                 if (decision.action() == Action.RECOVER) {
                     output.progress("Recovering group " + decision.group() + " ...");
-                    recovered.put(decision.group(), survivor(decision).recover(storage, start(decision), progress));
+                    UUID id = survivor(decision).recover(storage, start(decision), progress);
+                    recovered.put(decision.group(), id);
+                    stale.recovered(decision.group(), id);
                 } else if (decision.action() == Action.ALREADY_RECOVERED && survivor != null) {
                     survivor.deleteLeftovers(storage);
                 }
             }
+            stale.finish(storage);
         } catch (IOException e) {
             throw Survivor.failure(e);
         }
@@ -177,6 +209,8 @@ final class ServiceRecovery {
         long chosen = count(decisions, Action.RECOVER);
         if (chosen == 0) {
             output.line("There is nothing to recover on %s.", node);
+        } else if (confirmed && stale.blocksStart()) {
+            output.line("Recovered %,d of %,d groups.", chosen, decisions.size());
         } else if (confirmed) {
             output.line(
                     "Recovered %,d of %,d groups. Start %s. Keep the data directories of the other survivors. The"
@@ -216,6 +250,13 @@ final class ServiceRecovery {
     }
 
     private static long count(List<Decision> decisions, Action action) {
-        return decisions.stream().filter(each -> each.action() == action).count();
+        return groups(decisions, action).size();
+    }
+
+    private static List<String> groups(List<Decision> decisions, Action action) {
+        return decisions.stream()
+                .filter(each -> each.action() == action)
+                .map(Decision::group)
+                .toList();
     }
 }

@@ -2,6 +2,7 @@ package io.murmuration.tool.recovery;
 
 import io.murmuration.actor.StoredForms;
 import io.murmuration.actor.StoredForms.SnapshotHead;
+import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -12,6 +13,7 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.StartingPoint;
+import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.SuccessorRecords;
 import io.murmuration.persistence.JournalInspection;
 import io.murmuration.persistence.JournalInspection.SnapshotEntry;
@@ -24,6 +26,7 @@ import io.murmuration.tool.journal.ReplicaFacts;
 import io.murmuration.tool.journal.StartingSnapshot;
 import io.murmuration.tool.journal.StoredTable;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -45,7 +48,7 @@ record Survivor(
         @Nullable StoredTable table,
         long highestSequenceNr,
         Set<String> snapshotOwners) {
-    private static final String ALTERNATIVES = " Recover from another member, or restore a backup.";
+    static final String ALTERNATIVES = " Recover from another member, or restore a backup.";
 
     /** The replica holds no whole state. */
     static final class Unusable extends Exception {
@@ -56,30 +59,21 @@ record Survivor(
         }
     }
 
-    static void requireIntactJournal(JournalInspection inspection) {
-        inspection.damages().stream()
-                .filter(damage -> !damage.file().endsWith(".snapshot"))
-                .findFirst()
-                .ifPresent(damage -> {
-                    throw refusal(damage.file() + " is corrupt: " + damage.finding()
-                            + " Run murmuration journal verify for details." + ALTERNATIVES);
-                });
-    }
-
     /** Throws unless the replica holds a whole state. */
     static Survivor read(JournalInspection inspection, String group, ByteProgress progress) {
-        requireIntactJournal(inspection);
+        ReplicaFacts.Name name = ReplicaFacts.Name.withRecordsOrSnapshots(inspection).stream()
+                .filter(each -> each.group().equals(group))
+                .findFirst()
+                .orElseGet(() -> ReplicaFacts.choose(inspection, group, inspection.node())
+                        .name());
         try {
-            return read(
-                    inspection,
-                    ReplicaFacts.choose(inspection, group, inspection.node()).name(),
-                    progress);
+            return read(inspection, name, progress);
         } catch (Unusable e) {
             throw refusal(e.getMessage() + ALTERNATIVES);
         }
     }
 
-    /** Requires an intact journal. */
+    /** Requires a journal that has passed {@link LossOptions#check}. */
     static Survivor read(JournalInspection inspection, ReplicaFacts.Name name, ByteProgress progress) throws Unusable {
         try {
             return replay(inspection, name, progress);
@@ -90,21 +84,13 @@ record Survivor(
 
     private static Survivor replay(JournalInspection inspection, ReplicaFacts.Name name, ByteProgress progress)
             throws Unusable {
-        Replay replay = new Replay();
-        inspection.events(
-                name.persistenceId(),
-                1,
-                Long.MAX_VALUE,
-                event -> replay.add(StoredForms.record(
-                        event.serializer(), event.manifest(), event.payload().array())));
-        Recovered journal = replay.result();
+        Recovered journal =
+                inspection.lostEnd() == null ? replayFrom(1, inspection, name) : remainder(inspection, name);
         if (journal.group() == null) {
             throw new Unusable(name.node() + " holds no data of group " + name.group()
                     + ": it has never joined, or its replica was removed or deleted.");
         }
-        List<SnapshotEntry> snapshots = inspection.snapshots().stream()
-                .filter(each -> each.persistenceId().startsWith(name.persistenceId() + "|"))
-                .toList();
+        List<SnapshotEntry> snapshots = snapshots(inspection, name);
         StartingSnapshot start = StartingSnapshot.find(inspection, name, journal.incarnation(), progress);
         SnapshotEntry newest = start.usable();
         SnapshotHead head = newest == null
@@ -123,10 +109,7 @@ record Survivor(
             throw new Unusable(name.node() + " has received no entry of group " + name.group()
                     + ", so a recovery would start from nothing.");
         }
-        long highest = inspection.streams().stream()
-                .filter(stream -> stream.persistenceId().equals(name.persistenceId()))
-                .mapToLong(JournalInspection.Stream::highest)
-                .sum();
+        long highest = highest(inspection, name);
         Set<String> owners =
                 snapshots.stream().map(SnapshotEntry::persistenceId).collect(Collectors.toSet());
         return new Survivor(
@@ -138,7 +121,68 @@ record Survivor(
                 owners);
     }
 
-    private static CommandException refusal(String message) {
+    private static Recovered replayFrom(long sequenceNr, JournalInspection inspection, ReplicaFacts.Name name) {
+        Replay replay = new Replay();
+        inspection.events(name.persistenceId(), sequenceNr, Long.MAX_VALUE, event -> replay.add(decode(event)));
+        return replay.result();
+    }
+
+    /**
+     * What is left after the journal has lost its end. Records before a gap are not used, because lost ones may have
+     * replaced their entries. If the log's base is lost, the newest snapshot takes the log's place.
+     */
+    private static Recovered remainder(JournalInspection inspection, ReplicaFacts.Name name) throws Unusable {
+        long highest = highest(inspection, name);
+        long gapEnd = inspection.lost().stream()
+                .filter(lost -> lost.persistenceId().equals(name.persistenceId()) && lost.to() < highest)
+                .mapToLong(JournalInspection.Lost::to)
+                .max()
+                .orElse(0);
+        try {
+            Recovered journal = replayFrom(gapEnd + 1, inspection, name);
+            return journal.group() == null || journal.incarnation() == null ? fromSnapshot(inspection, name) : journal;
+        } catch (InvariantViolation incomplete) {
+            return fromSnapshot(inspection, name);
+        }
+    }
+
+    private static Recovered fromSnapshot(JournalInspection inspection, ReplicaFacts.Name name) throws Unusable {
+        SnapshotEntry newest = snapshots(inspection, name).stream()
+                .filter(SnapshotEntry::intact)
+                .max(Comparator.comparingLong(SnapshotEntry::sequenceNr))
+                .orElseThrow(() -> new Unusable("Neither a usable log nor a snapshot of group " + name.group()
+                        + " is left on " + name.node() + "."));
+        SnapshotHead head = StoredForms.snapshotHead(newest.beginning());
+        UUID incarnation = UUID.fromString(
+                newest.persistenceId().substring(name.persistenceId().length() + 1));
+        Ballot ballot = new Ballot(head.last().term(), null);
+        Replay replay = new Replay();
+        replay.add(new StoreRecord.SnapshotInstalled(
+                new StoreRecord.Base(head.group(), incarnation, head.members(), head.members(), ballot, head.last()),
+                null));
+        return replay.result();
+    }
+
+    static StoreRecord decode(JournalInspection.Event event) {
+        return StoredForms.record(
+                event.serializer(), event.manifest(), event.payload().array());
+    }
+
+    /** The snapshots of all incarnations of a replica. */
+    static List<SnapshotEntry> snapshots(JournalInspection inspection, ReplicaFacts.Name name) {
+        return inspection.snapshots().stream()
+                .filter(each -> each.persistenceId().startsWith(name.persistenceId() + "|"))
+                .toList();
+    }
+
+    private static long highest(JournalInspection inspection, ReplicaFacts.Name name) {
+        return inspection.streams().stream()
+                .filter(stream -> stream.persistenceId().equals(name.persistenceId()))
+                .mapToLong(JournalInspection.Stream::highest)
+                .sum();
+    }
+
+    static CommandException refusal(String message) {
         return new CommandException(ExitCodes.PROBLEM, "unrecoverable", message + " Nothing was changed.");
     }
 
