@@ -199,6 +199,6 @@ final class EntityMutants {
                                 "requireOwnEntity(definition, command, state.mailbox().shard());",
                                 "")
                         .withShardedEntities("LOSS")
-                        .caughtBy("LAW"));
+                        .caughtBy("LAW", "TRUE_READ"));
     }
 }
