@@ -101,7 +101,7 @@ final class ValueForms {
 
     /** Null if the class is not hashed. Only its Pekko serializer knows which fields of an ordinary class count. */
     private @Nullable String describe(Class<?> type) {
-        boolean transparent = type.isRecord() || type.isEnum() || HashedParts.isProtobuf(type);
+        boolean transparent = type.isRecord() || type.isEnum();
         if (!transparent && types.bound().keySet().stream().anyMatch(each -> each.isTypeOrSuperTypeOf(type))) {
             return null;
         }

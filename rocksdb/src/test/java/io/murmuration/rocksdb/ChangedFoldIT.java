@@ -56,7 +56,11 @@ final class ChangedFoldIT {
 
     record Balance(String account) implements Query<Long> {}
 
-    record Book(List<Long> balances) {}
+    record Book(List<Long> balances) {
+        Book {
+            balances = Collections.unmodifiableList(balances);
+        }
+    }
 
     /** A release that debits only a part of each transfer. No reply shows that. */
     private static StateMachine<Entities<Long>> wallets(long divisor) {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit;
 
+import io.murmuration.persistence.directory.Storage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileVisitOption;
@@ -12,12 +13,14 @@ import java.util.stream.Stream;
 record DirectoryCopy(Path path) implements AutoCloseable {
     static DirectoryCopy of(Path original) throws IOException {
         DirectoryCopy copy = new DirectoryCopy(Files.createTempDirectory("murmuration-replay-"));
+        // Closing any stream of that file would release the lock that this process holds on it.
+        Path lock = original.resolve(Storage.LOCK_FILE);
         try (Stream<Path> all = Files.walk(original, FileVisitOption.FOLLOW_LINKS)) {
             for (Path each : all.toList()) {
                 Path target = copy.path.resolve(original.relativize(each).toString());
                 if (Files.isDirectory(each)) {
                     Files.createDirectories(target);
-                } else {
+                } else if (!each.equals(lock)) {
                     // As a stream, so that the copy of a read-only file is writable.
                     try (InputStream content = Files.newInputStream(each)) {
                         Files.copy(content, target);

@@ -30,10 +30,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * @since 0.4.0
  */
 public final class ReplayTestKit {
-    private static final String EMBEDDED_STORAGE = """
+    private static final String OVERRIDES = """
             murmuration.journal-plugin = murmuration.journal
             murmuration.snapshot-plugin = murmuration.snapshot-store
             murmuration.accept-changed-replay = []
+            pekko.loglevel = WARNING
             """;
 
     private ReplayTestKit() {}
@@ -102,7 +103,7 @@ public final class ReplayTestKit {
                         copy.path().toString(),
                         "murmuration.entities.storage",
                         copy.hasNameEnding(".checkpoint") ? "disk" : "heap"))
-                .withFallback(ConfigFactory.parseString(EMBEDDED_STORAGE))
+                .withFallback(ConfigFactory.parseString(OVERRIDES))
                 .withFallback(ProductionCodec.localSettings());
     }
 

@@ -89,7 +89,7 @@ final class StateHashSchedule {
 
     private @Nullable StateNoted hashIfImmutable(long index, Object state) {
         try {
-            return core.blueprint().codec().isShareable(state) ? results.hashState(index, state, stopped) : null;
+            return core.blueprint().codec().isImmutable(state) ? results.hashState(index, state, stopped) : null;
         } catch (RuntimeException | StackOverflowError unreadable) {
             return null;
         }

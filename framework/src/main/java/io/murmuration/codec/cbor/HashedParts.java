@@ -1,5 +1,7 @@
 package io.murmuration.codec.cbor;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
@@ -52,7 +54,7 @@ public final class HashedParts {
     private final Aliases aliases;
     private final Map<Class<?>, String> names = new ConcurrentHashMap<>();
 
-    record Part(String name, JavaType type, Function<Object, @Nullable Object> getter) {}
+    record Part(String name, JavaType type, Function<Object, @Nullable Object> getter, boolean ignoredByJackson) {}
 
     /**
      * How objects of a class are hashed.
@@ -83,19 +85,29 @@ public final class HashedParts {
         return fieldsOf(mapper.constructType(type)).stream().map(Part::name).toList();
     }
 
-    /** Describes what is hashed of a class, under the stored names and independently of the order of declarations. */
-    public String describe(Class<?> type) {
+    /**
+     * Describes what is hashed of a class, under the stored names and independently of the order of declarations.
+     * Returns null if equal values can have different hashes: Protobuf writes maps in insertion order, and a field that
+     * the class's own serializer omits may be a cache.
+     */
+    public @Nullable String describe(Class<?> type) {
+        if (isProtobuf(type)
+                || (!type.isRecord() && !isHolder(type) && hasOwnSerializer(type) && mayHoldHashOrder(type))) {
+            return null;
+        }
         Set<String> members = new TreeSet<>();
         if (type.isEnum()) {
             Aliases.partsOf(type).forEach(constant -> members.add(aliases.stored(type, constant)));
             return nameOf(type) + members;
         }
         List<Part> all = new ArrayList<>(fieldsOf(mapper.constructType(type)));
-        if (!type.isInterface() && HOLDERS.stream().noneMatch(holder -> holder.isAssignableFrom(type))) {
+        if (!type.isInterface() && !isHolder(type)) {
             all.addAll(Objects.requireNonNullElse(of(UNKNOWN, type).parts(), List.of()));
         }
-        all.forEach(part ->
-                members.add(part.name() + " " + aliases.storedIn(part.type().toCanonical())));
+        all.stream()
+                .filter(part -> !part.ignoredByJackson())
+                .forEach(part -> members.add(
+                        part.name() + " " + aliases.storedIn(part.type().toCanonical())));
         return nameOf(type) + members;
     }
 
@@ -198,7 +210,7 @@ public final class HashedParts {
         List<Part> parts = new ArrayList<>();
         members.forEach((name, member) -> {
             member.fixAccess(true);
-            parts.add(new Part(name, member.getType(), member::getValue));
+            parts.add(new Part(name, member.getType(), member::getValue, false));
         });
         return parts;
     }
@@ -211,7 +223,8 @@ public final class HashedParts {
                 .map(field -> new Part(
                         aliases.stored(field.getDeclaringClass(), field.getName()),
                         typeOf(field, type),
-                        owner -> InstanceFields.read(field, owner)))
+                        owner -> InstanceFields.read(field, owner),
+                        isIgnored(field)))
                 .sorted(Comparator.comparing(Part::name))
                 .toList();
     }
@@ -241,8 +254,18 @@ public final class HashedParts {
         }
     }
 
+    private static boolean isHolder(Class<?> type) {
+        return HOLDERS.stream().anyMatch(holder -> holder.isAssignableFrom(type));
+    }
+
+    private static boolean isIgnored(Field field) {
+        JsonIgnoreProperties ofClass = field.getDeclaringClass().getAnnotation(JsonIgnoreProperties.class);
+        return field.isAnnotationPresent(JsonIgnore.class)
+                || (ofClass != null && List.of(ofClass.value()).contains(field.getName()));
+    }
+
     /** The fields of a generated message include caches that are not transient. The library may be relocated. */
-    public static boolean isProtobuf(Class<?> type) {
+    private static boolean isProtobuf(Class<?> type) {
         for (Class<?> at = type; at != null; at = at.getSuperclass()) {
             if (at.getName().endsWith(".AbstractMessageLite")) {
                 return true;

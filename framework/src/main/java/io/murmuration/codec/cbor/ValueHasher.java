@@ -359,7 +359,10 @@ public final class ValueHasher {
         for (HashedParts.Part field : fields) {
             Object part = field.getter().apply(owner);
             // A command's null Optional is decoded as empty.
-            boolean absent = asEquals && part == null && field.type().isReferenceType();
+            boolean absent = ((asEquals || included != null)
+                            && part == null
+                            && field.type().isReferenceType())
+                    || (included != null && field.ignoredByJackson());
             if (!absent && !RoundTrip.isEmptyOptional(part)) {
                 value(part, field.type(), out.octet(PRESENT).text(field.name()));
             }

@@ -8,6 +8,9 @@ import static io.murmuration.core.apply.Payments.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Group;
@@ -30,9 +33,11 @@ import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
@@ -160,6 +165,45 @@ class ReplayCheckTest {
         assertThat(node.tracker.typesChanged()).isTrue();
         node.restart(codecs(added), entities(noted, (state, pay, meta) -> Applied.of(noted, new Paid(1, Set.of()))));
         assertThat(node.alarm()).contains("the replies to Pay");
+    }
+
+    /** Has its own JSON form, and a cache. */
+    static final class Labels {
+        private final Map<String, String> byKey;
+        int lookups;
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Labels(Map<String, String> byKey) {
+            this.byKey = byKey;
+        }
+
+        @JsonValue
+        Map<String, String> byKey() {
+            return byKey;
+        }
+    }
+
+    record Profile(
+            long balance,
+            Labels labels,
+            Optional<String> note,
+            @JsonIgnore Optional<String> cache) {}
+
+    @Test
+    @SuppressWarnings("NullOptional") // the bug that the second release fixes
+    void whatASnapshotWouldNotKeepRaisesNoAlarm() {
+        Profile initial = new Profile(0, new Labels(Map.of()), Optional.empty(), Optional.empty());
+        Function<Profile, StateMachine<Profile>> leaving =
+                next -> plain(initial, (state, pay, meta) -> Applied.of(next, PAID));
+        Labels used = new Labels(Map.of());
+        used.lookups++;
+        JournaledMachine node = history(leaving.apply(new Profile(0, used, null, Optional.of("x"))))
+                .noteState();
+
+        assertThat(node.restart(leaving.apply(initial)).alarm()).isEmpty();
+        assertThat(node.restart(leaving.apply(new Profile(1, used, null, Optional.empty())))
+                        .alarm())
+                .contains("the state");
     }
 
     @Test
