@@ -53,7 +53,12 @@ public final class SuccessorDisk {
         TableReader reader = new TableReader(inline::add);
         reader.feed(snapshot.previous());
         TableEnvelope old = reader.finish();
-        Blocks head = codec.encodeSnapshot(new SuccessorSnapshot(snapshot.start(), snapshot.entries(), old.head()));
+        Blocks own = codec.encodeSnapshot(new SuccessorSnapshot(snapshot.start(), snapshot.entries(), old.head()));
+        // As in the real format, the old head comes last. A replica recognizes its restored file by that.
+        Blocks.Builder both = new Blocks.Builder(own.size() + old.head().size());
+        both.add(own);
+        both.add(old.head());
+        Blocks head = both.build();
         TableEnvelope envelope =
                 new TableEnvelope(old.rows(), old.rowBytes(), file == null ? old.source() : file, head);
         if (!envelope.source().isEmpty()) {
