@@ -3,6 +3,7 @@ package io.murmuration.actor;
 import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Question;
+import io.murmuration.core.apply.Reader;
 import io.murmuration.core.apply.Watcher;
 import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.ManagedView;
@@ -73,17 +74,6 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
 
     /** Removes a watcher. */
     record Unwatch(Watcher watcher) implements Local {}
-
-    /** Reads a state. The reader handles a failure of the application's function, which never fails the Machine. */
-    @FunctionalInterface
-    interface Reader {
-        /**
-         * Reads the state.
-         *
-         * @param state the immutable state
-         */
-        void read(Object state, long applied);
-    }
 
     /** Requests Machine's part of the status. */
     record AskStatus(ActorRef<StatusPart> replyTo) implements Local {}

@@ -1,5 +1,6 @@
 package io.murmuration.machine;
 
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +13,53 @@ public final class Keys {
     /** The maximum length of a key, in characters. */
     public static final int LENGTH_MAX = 256;
 
+    /** {@code CombinedKeys} splits a key at this character. */
+    private static final String SEPARATOR = "\uFDD0";
+
     private static final ThreadLocal<Boolean> RESTRICTED = ThreadLocal.withInitial(() -> false);
 
     private Keys() {}
+
+    /**
+     * Lists the spellings of an HTTP {@code Idempotency-Key} header. {@code abc} and the structured-field string
+     * {@code "abc"} (RFC 9651) are one key, and the string's parameters are ignored. Any other value, such as
+     * {@code "abc} or {@code ""}, is the key itself. The result never changes, so a fold may depend on it.
+     *
+     * @param header the header's value
+     * @return those of the value, the bare key and the quoted key that are {@linkplain #isValid valid}, in this order
+     *     and without duplicates
+     * @since 0.4.0
+     */
+    public static List<String> spellings(String header) {
+        return HeaderSpellings.of(header).filter(Keys::isValid).distinct().toList();
+    }
+
+    /**
+     * Combines spellings into one idempotency key for {@code ask}, to which you may add a prefix or a suffix. A command
+     * is a retry if the group retains any of them. Otherwise the group retains the first, and of three also the second.
+     *
+     * <p>Below feature level 6, the caller's node looks for the other spellings with a read, and only the first is
+     * retained. Later commands may then overtake this one, and calls that overlap on different nodes match only if
+     * their first spellings are equal.
+     *
+     * @param spellings one to three, as from {@link #spellings}
+     * @return the key, in which the noncharacter U+FDD0 encloses and separates the spellings
+     * @throws IllegalArgumentException if there are none or too many, or one is invalid
+     * @since 0.4.0
+     */
+    public static String anyOf(List<String> spellings) {
+        if (spellings.isEmpty() || spellings.size() > 3) {
+            throw new IllegalArgumentException("A key must have 1 to 3 spellings of 1 to " + LENGTH_MAX
+                    + " characters, but this one has " + spellings.size() + ".");
+        }
+        for (String spelling : spellings) {
+            requireValid(spelling);
+            if (spelling.contains(SEPARATOR)) {
+                throw new IllegalArgumentException("A key must not contain the noncharacter U+FDD0. Remove it.");
+            }
+        }
+        return spellings.size() == 1 ? spellings.get(0) : SEPARATOR + String.join(SEPARATOR, spellings) + SEPARATOR;
+    }
 
     /**
      * Checks a key.

@@ -6,10 +6,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 
 /**
  * Derives a group's idempotency key from a caller's. The result is stored, and all nodes must derive the same, so the
- * formula never changes.
+ * formula never changes. 0.3.0 hashes the header as it was sent, so each spelling has its own hash.
  */
 final class IdempotencyKeys {
     static final String HEADER = "Idempotency-Key";
@@ -25,13 +26,18 @@ final class IdempotencyKeys {
     private IdempotencyKeys() {}
 
     /** Throws a {@link Refusal} if the key is invalid. */
-    static String scoped(String caller, String key) {
-        if (key.isEmpty() || key.length() > Keys.LENGTH_MAX || !isPrintableAscii(key)) {
+    static String scoped(String caller, String header) {
+        List<String> spellings = Keys.spellings(header);
+        if (spellings.isEmpty() || !isPrintableAscii(header)) {
             throw new Refusal(
                     Problem.Code.INVALID,
                     "The " + HEADER + " must have 1 to " + Keys.LENGTH_MAX + " printable ASCII characters. Choose a new"
                             + " key, such as a UUID, for each request, and keep it for retries.");
         }
+        return Keys.anyOf(spellings.stream().map(key -> hashed(caller, key)).toList());
+    }
+
+    private static String hashed(String caller, String key) {
         // The key has no line feed, so two different pairs never give the same text.
         byte[] hash = sha256(key + "\n" + caller);
         return PREFIX + Base64.getUrlEncoder().encodeToString(Arrays.copyOf(hash, HASH_BYTES));

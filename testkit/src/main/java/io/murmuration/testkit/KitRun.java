@@ -9,6 +9,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CombinedKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,7 +115,8 @@ final class KitRun<S> {
     private void submit(@Nullable String key, Command<?> command) {
         Encoded encoded = encoded(command);
         if (key != null) {
-            encoded = new KeyedCommand(key, values.fingerprint(command, encoded), encoded).wrapped();
+            encoded = new KeyedCommand(CombinedKeys.spellingsOf(key), values.fingerprint(command, encoded), encoded)
+                    .wrapped();
         }
         try {
             apply(new Payload.Proposed(KitReplica.SESSION, next, next, encoded), command);

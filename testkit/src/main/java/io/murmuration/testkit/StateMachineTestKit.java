@@ -6,10 +6,10 @@ import io.murmuration.core.apply.SentTooLarge;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
@@ -321,7 +321,7 @@ public final class StateMachineTestKit<S> {
      * @since 0.2.0
      */
     public <R> Then<S, R> when(String key, Command<R> command) {
-        Keys.requireValid(key);
+        CombinedKeys.requireValid(key);
         return then(command.toString(), new KitInput.Submit(key, command));
     }
 

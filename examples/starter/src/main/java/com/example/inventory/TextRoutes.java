@@ -3,6 +3,7 @@ package com.example.inventory;
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
 import io.murmuration.Replica;
+import io.murmuration.machine.Keys;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -45,7 +46,10 @@ final class TextRoutes {
             Inventory.Change command = change.group(2).equals("restock")
                     ? new Inventory.Restock(change.group(1), quantity)
                     : new Inventory.Reserve(change.group(1), quantity);
-            Optional<String> key = request.getHeader("Idempotency-Key").map(TextRoutes::storedKey);
+            Optional<String> key = request.getHeader("Idempotency-Key")
+                    .map(TextRoutes::storedKey)
+                    .map(Keys::spellings)
+                    .map(Keys::anyOf);
             return ok(key.isEmpty() ? inventory.ask(command) : inventory.ask(key.get(), command));
         }
         Matcher read = READ.matcher(line);

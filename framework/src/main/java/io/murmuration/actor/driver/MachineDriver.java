@@ -166,7 +166,7 @@ public final class MachineDriver implements Port {
         } else if (message instanceof MachineMessage.ForLeader m) {
             return leading.receive(m);
         } else if (message instanceof MachineMessage.Read m) {
-            return core.read(m.index(), m.reader()::read);
+            return core.read(m.index(), m.reader());
         } else if (message instanceof MachineMessage.Watch m) {
             return core.watches().ask(m.question());
         } else if (message instanceof MachineMessage.HealthProbe) {

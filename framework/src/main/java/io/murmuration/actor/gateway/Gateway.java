@@ -26,6 +26,7 @@ import io.murmuration.actor.transport.ChunkSize;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.wait.WaitDriver;
 import io.murmuration.actor.watch.Subscriptions;
+import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
 import io.murmuration.core.client.Crowd;
@@ -34,10 +35,13 @@ import io.murmuration.core.client.Failure;
 import io.murmuration.core.client.Request;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.KeyedCommand;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -98,6 +102,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     private final Long2ObjectHashMap<PendingResult> commands = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<PendingRead> reads = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<PendingResult> queries = new Long2ObjectHashMap<>();
+    private final Map<Long, PendingResult> keyLookups = new HashMap<>();
     private final CompletableFuture<String> stopped;
     private final AtomicBoolean leads;
     /** Sent to the replica, which bounds them, and may stop without having received them. */
@@ -261,7 +266,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
             reads.put(request.number(), new PendingRead(read, null));
             effects = read.local() ? client.readLocal(request, now) : client.read(request, now);
         } else if (asked instanceof GatewayMessage.Query query) {
-            queries.put(request.number(), query.outcome());
+            (KeyedCommand.isKeyed(query.query()) ? keyLookups : queries).put(request.number(), query.outcome());
             effects = client.query(request, query.query(), now);
         } else {
             commands.put(request.number(), asked.outcome());
@@ -496,6 +501,8 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         reads.values()
                 .forEach(pending -> completions.decided(
                         pending.outcome(), caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
+        queries.putAll(keyLookups);
+        keyLookups.clear();
         queries.values()
                 .forEach(pending -> completions.decided(
                         pending, caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
@@ -568,6 +575,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
     @Override
     public void queryAnswer(Effect.QueryAnswer answer) {
         completions.decided(queries.remove(answer.number()), caller -> replies.query(answer, caller));
+        completions.decided(
+                keyLookups.remove(answer.number()),
+                caller -> caller.complete(new KeyLookup.Result(answer.index(), answer.reply())));
     }
 
     @Override
@@ -582,6 +592,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         RuntimeException exception =
                 ResultTranslator.exception(read == null ? fail : withCause(fail, read), lastFailure, group);
         completions.decided(commands.remove(fail.number()), caller -> caller.fail(exception));
+        completions.decided(keyLookups.remove(fail.number()), caller -> caller.fail(exception));
         completions.decided(queries.remove(fail.number()), caller -> caller.fail(exception));
         completions.decided(read == null ? null : read.outcome(), caller -> caller.fail(exception));
     }
@@ -610,16 +621,9 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
         answering(asked.size());
         ReadsDone done = new ReadsDone(query.handedOver(), query.numbers());
         CompletionDispatcher readers = completions.forAnotherThread();
-        Objects.requireNonNull(replica).machine().tell(new MachineMessage.Read(query.index(), (state, applied) -> {
-            MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
-            try {
-                asked.forEach(read -> read.carryOut(state, applied, readers));
-            } finally {
-                machine.begin(interrupted);
-                readers.tell();
-            }
-            getContext().getSelf().tell(done);
-        }));
+        ReadBatch batch = new ReadBatch(
+                asked, machine, readers, () -> getContext().getSelf().tell(done));
+        Objects.requireNonNull(replica).machine().tell(new MachineMessage.Read(query.index(), batch));
     }
 
     private void readForWaiters(MachineMessage.Read read) {

@@ -5,8 +5,8 @@ import io.murmuration.GroupSettings;
 import io.murmuration.Versioned;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Keys;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -102,7 +102,7 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
 
     @Override
     public <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
-        Keys.requireValid(key);
+        CombinedKeys.requireValid(key);
         CallObserver observer = observer();
         return observer == null
                 ? submitter.ask(key, command, timeout)

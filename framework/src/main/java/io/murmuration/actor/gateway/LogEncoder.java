@@ -8,7 +8,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Keys;
+import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.ValueCodec;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ public final class LogEncoder implements CommandEncoder, ValueCodec.Source {
     @Override
     public <R> Command<R> encode(@Nullable String key, Command<R> command) {
         if (key != null) {
-            Keys.requireValid(key);
+            CombinedKeys.requireValid(key);
         }
         return prepare(key, command);
     }
@@ -59,7 +59,11 @@ public final class LogEncoder implements CommandEncoder, ValueCodec.Source {
         }
         try {
             long fingerprint = codec.fingerprint(command, encodings.exact());
-            return new Prepared<>(codec, type, encodings, new KeyedCommand(key, fingerprint, encodings.exact()));
+            return new Prepared<>(
+                    codec,
+                    type,
+                    encodings,
+                    new KeyedCommand(CombinedKeys.spellingsOf(key), fingerprint, encodings.exact()));
         } catch (Codec.CodecException unencodable) {
             throw new NotAppliedException.Unsupported(unencodable.getMessage() + ".");
         }

@@ -6,8 +6,10 @@ import io.murmuration.actor.MachineActivity.Kind;
 import io.murmuration.actor.MachineActivity.Sample;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.core.apply.KeyLookup;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -60,9 +62,12 @@ final class PendingRead {
     }
 
     /** Runs on the Machine's thread. */
-    void carryOut(Object state, long applied, CompletionDispatcher completions) {
+    void carryOut(Object state, @Nullable KeyLookup keys, long applied, CompletionDispatcher completions) {
         running = true;
-        read.carryOut(state, applied, completions);
+        read.carryOut(
+                read.query() instanceof SpelledKeys.Lookup ? Objects.requireNonNull(keys) : state,
+                applied,
+                completions);
     }
 
     /**

@@ -7,12 +7,14 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.transport.RemoteSender;
+import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Peer;
 import io.murmuration.machine.Query;
 import java.util.Locale;
@@ -23,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -95,28 +98,33 @@ final class RemoteQueryHandler {
 
     private void read(QueryKey key, Caller caller, long now, BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
         ClientRpc.Query query = caller.query();
-        Query<?> decoded;
+        BiFunction<Object, Long, Object> function;
         try {
-            decoded = decode(query.query());
+            function = functionOf(query.query());
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError unknown) {
             inFlight.remove(key);
             send(caller, 0, new Reply.Declined(node + " cannot answer the query: " + QueryEvaluator.describe(unknown)));
             return;
         }
         PendingResult outcome = new PendingResult();
-        outcome.<Indexed<?>>stage().whenComplete((result, failure) -> {
+        outcome.stage().whenComplete((result, failure) -> {
             inFlight.remove(key);
             answer(caller, result, failure);
         });
         long timeoutMillis = Math.min(Math.max(1, query.timeoutMillis()), TIMEOUT_MAX_MILLIS);
         GatewayMessage.Read read = new GatewayMessage.Read(
-                (state, index) -> new Indexed<>(index, captured(evaluator.answer(state, index, decoded))),
-                false,
-                now,
-                now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis),
-                outcome);
+                function, false, now, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), outcome);
         // The read continues after such a refusal, and the client takes the first answer from any node.
         reader.accept(read, why -> refuse(caller, Refusal.CLOSED, why));
+    }
+
+    private BiFunction<Object, Long, Object> functionOf(Encoded query) {
+        KeyedCommand keyed = KeyedCommand.of(query);
+        if (keyed != null) {
+            return new SpelledKeys.Lookup(keyed);
+        }
+        Query<?> decoded = decode(query);
+        return (state, index) -> new Indexed<>(index, captured(evaluator.answer(state, index, decoded)));
     }
 
     private Query<?> decode(Encoded bytes) {
@@ -131,9 +139,12 @@ final class RemoteQueryHandler {
     }
 
     /** Runs on the threads for callers' code. */
-    private void answer(Caller caller, Indexed<?> read, Throwable failure) {
-        Throwable cause = failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
-        if (cause == null) {
+    private void answer(Caller caller, Object result, Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (result instanceof KeyLookup.Result found) {
+            send(caller, found.index(), found.reply());
+        } else if (result instanceof Indexed<?> read) {
             send(caller, read.index(), read.value() instanceof Reply encoded ? encoded : encode(read.value()));
         } else if (cause instanceof NotAppliedException.QueryFailed failed) {
             send(caller, 0, new Reply.Declined(String.valueOf(failed.getMessage())));

@@ -11,6 +11,7 @@ import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.metrics.RequestObserver;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -31,6 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,7 @@ public final class RequestSubmitter {
     private final Set<Class<?>> commands;
     private final Codec codec;
     private final LogEncoder encoder;
+    private final SpelledKeys spelledKeys;
     private final GroupSettings settings;
     private final Executor callerExecutor;
     private volatile @Nullable String stopped;
@@ -78,6 +81,7 @@ public final class RequestSubmitter {
         this.callerExecutor = callerExecutor;
         this.featureLevel = handle.featureLevel();
         this.recorder = handle.recorder();
+        this.spelledKeys = new SpelledKeys(this, new ResultTranslator(group, codec));
         handle.stopped().thenAccept(this::onStop);
     }
 
@@ -103,8 +107,14 @@ public final class RequestSubmitter {
         } catch (NotAppliedException.Unsupported unencodable) {
             return refuseCommand(unencodable);
         }
-        if (prepared.keyed() != null) {
-            return proposeKeyed(prepared.keyed(), now, now + nanos);
+        KeyedCommand keyed = prepared.keyed();
+        if (keyed != null) {
+            if (keyed.command().size() > settings.commandBytesMax()) {
+                return tooLarge(keyed.command());
+            }
+            return keyed.spellings().size() == 1
+                    ? proposeKeyed(keyed, now, now + nanos)
+                    : spelledKeys.ask(keyed, featureLevel.getAsInt(), now, now + nanos);
         }
         Encodings encodings = prepared.encodings();
         // Choose the encoding before sending: a second attempt in another encoding would overtake later commands.
@@ -120,10 +130,22 @@ public final class RequestSubmitter {
                 " This value also needs feature level 1" + WHEN_ACTIVE + " Without it: " + encodings.whyNoBase());
     }
 
-    private <R> CompletionStage<R> proposeKeyed(KeyedCommand keyed, long askedAt, long deadline) {
-        if (keyed.command().size() > settings.commandBytesMax()) {
-            return tooLarge(keyed.command());
-        }
+    /** Reads the keys of this node's replica, or of another node's. */
+    CompletionStage<KeyLookup.Result> lookUp(KeyedCommand keyed, long askedAt, long deadline) {
+        Call call = new Call(askedAt, deadline, new PendingResult());
+        return tell(
+                featureLevel.getAsInt() == FeatureLevel.BASE
+                        ? new GatewayMessage.Query(keyed.wrapped(), askedAt, deadline, call.outcome())
+                        : new GatewayMessage.Read(
+                                new SpelledKeys.Lookup(keyed),
+                                false,
+                                askedAt,
+                                deadline,
+                                call.outcome(),
+                                () -> forwardEncoded(keyed::wrapped, call)));
+    }
+
+    <R> CompletionStage<R> proposeKeyed(KeyedCommand keyed, long askedAt, long deadline) {
         boolean active = featureLevel.getAsInt() >= FeatureLevel.MANAGED_STATE;
         CompletionStage<R> sent = tell(new GatewayMessage.Ask(keyed.wrapped(), askedAt, deadline, new PendingResult()));
         return active ? sent : explained(sent, " An idempotency key also needs feature level 3" + WHEN_ACTIVE);
@@ -202,9 +224,12 @@ public final class RequestSubmitter {
 
     /** Resubmits a query that this node's replica cannot answer, for another node. Runs application code. */
     void forward(Query<?> query, Call call) {
+        forwardEncoded(() -> encode(query), call);
+    }
+
+    private void forwardEncoded(Supplier<Encoded> query, Call call) {
         try {
-            if (!inbox.offer(
-                    new GatewayMessage.Query(encode(query), call.askedAt(), call.deadline(), call.outcome()))) {
+            if (!inbox.offer(new GatewayMessage.Query(query.get(), call.askedAt(), call.deadline(), call.outcome()))) {
                 throw overloaded();
             }
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError failure) {

@@ -325,23 +325,29 @@ public final class AppliedState<S> {
             KeyedCommand keyed,
             Reply.@Nullable Aborted aborted,
             @Nullable ReplyBatcher answers) {
-        ManagedState.Key used = managed.keys.get(keyed.key());
+        ManagedState.Key used = managed.keys.firstOf(keyed.spellings());
         if (used == null) {
             Reply reply = run(id, now, keyed.command(), aborted, answers);
             // A full backlog is temporary, so the key stays free for the retry.
             if (aborted == null || aborted.cause() != Cause.BACKLOG_FULL) {
-                managed.keys.add(new ManagedState.Key(
-                        keyed.key(), keyed.fingerprint(), id.index(), now.elapsedMillis(), reply, contents(keyed)));
+                for (String key : keyed.retained()) {
+                    managed.keys.add(new ManagedState.Key(
+                            key, keyed.fingerprint(), id.index(), now.elapsedMillis(), reply, contents(keyed)));
+                }
             }
             return new Outcome(sequence, id.index(), reply);
         }
-        boolean retry = used.fingerprint() == keyed.fingerprint()
-                || (used.contents() != 0 && used.contents() == contents(keyed));
+        boolean retry = isRetry(keyed, used);
         // Replicas can disagree about the contents, and neither answer changes the state.
         chain.add(id, now, retry || holdsTimers() ? Kind.REMEMBERED : Kind.ABORTED, 0);
         return retry
                 ? new Outcome(sequence, used.index(), used.reply())
                 : new Outcome(sequence, id.index(), ReplyLimits.keyReused(used.index(), members.featureLevel()));
+    }
+
+    boolean isRetry(KeyedCommand keyed, ManagedState.Key used) {
+        return used.fingerprint() == keyed.fingerprint()
+                || (used.contents() != 0 && used.contents() == contents(keyed));
     }
 
     /** A dry run answers no caller, so it saves the time. */

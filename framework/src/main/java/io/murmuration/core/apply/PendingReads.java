@@ -35,6 +35,7 @@ final class PendingReads {
     }
 
     private Effect serving(Reader reader) {
+        reader.offer(new KeyLookup(appliedState));
         return new Effect.Serve(
                 reader, appliedState.state(), appliedState.applied().index());
     }

@@ -10,4 +10,7 @@ public interface Reader {
      * @param applied the last index that it includes
      */
     void read(Object state, long applied);
+
+    /** Offers the idempotency keys before {@link #read} is called. */
+    default void offer(KeyLookup keys) {}
 }

@@ -3,6 +3,7 @@ package io.murmuration.core.client;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.WaitQuery;
 import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
@@ -94,6 +95,8 @@ final class QueryTracker {
         int refusals;
         /** The latest refusal, or null. */
         ClientRpc.@Nullable QueryRefused refused;
+        /** The answer of a node that is too old to look up a key. It counts once the other nodes have been tried. */
+        Effect.@Nullable QueryAnswer declined;
 
         Asked(Request request, Encoded query) {
             WaitQuery poll = WaitQuery.of(query);
@@ -164,7 +167,12 @@ final class QueryTracker {
             due.add(each.next());
         }
         for (Asked asked : due) {
-            String node = next(asked, now);
+            String node = asked.declined == null ? next(asked, now) : untried(asked, now);
+            if (node == null) {
+                remove(asked);
+                out.add(Objects.requireNonNull(asked.declined));
+                continue;
+            }
             asked.node = node;
             asked.asked.add(node);
             asked.waiting = true;
@@ -201,6 +209,15 @@ final class QueryTracker {
         return node.equals(asked.node) ? inTurn() : node;
     }
 
+    private @Nullable String untried(Asked asked, long now) {
+        for (String node : nodes) {
+            if (!asked.asked.contains(node) && maySend(node, now)) {
+                return node;
+            }
+        }
+        return null;
+    }
+
     private String inTurn() {
         turn = (turn + 1) % nodes.size();
         return nodes.get(turn);
@@ -235,9 +252,21 @@ final class QueryTracker {
         avoided.remove(from);
         lastAnswered = from;
         Asked asked = open.get(answer.id());
-        if (asked != null) {
+        if (asked == null) {
+            return;
+        }
+        Effect.QueryAnswer result = new Effect.QueryAnswer(asked.request.number(), answer.index(), answer.reply());
+        boolean tooOld = KeyedCommand.isKeyed(asked.query)
+                && answer.index() == 0
+                && answer.reply() instanceof ClientRpc.Reply.Declined;
+        if (!tooOld) {
             remove(asked);
-            out.add(new Effect.QueryAnswer(asked.request.number(), answer.index(), answer.reply()));
+            out.add(result);
+        } else if (asked.waiting && from.equals(asked.node)) {
+            asked.declined = result;
+            asked.waiting = false;
+            timers.remove(asked);
+            enqueue(asked);
         }
     }
 

@@ -180,6 +180,9 @@ final class Leader {
         if (!KeyedCommand.isKeyed(command)) {
             return levelOf(command) <= active;
         }
+        if (KeyedCommand.hasSpellings(command) && active < FeatureLevel.CHECKED_REPLAY) {
+            return false;
+        }
         return active >= FeatureLevel.LATEST
                 || (active >= FeatureLevel.MANAGED_STATE && levelOf(KeyedCommand.commandOf(command)) <= active);
     }

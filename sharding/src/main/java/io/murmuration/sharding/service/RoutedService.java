@@ -6,8 +6,8 @@ import io.murmuration.GroupClient;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Versioned;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Keys;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.sharding.ShardAdmin;
 import io.murmuration.sharding.ShardReplies;
@@ -153,7 +153,7 @@ public final class RoutedService implements ShardedService {
 
     @Override
     public <R> CompletionStage<R> ask(String key, Command<R> command, Duration timeout) {
-        Keys.requireValid(key);
+        CombinedKeys.requireValid(key);
         return observedAsk(key, command, timeout);
     }
 

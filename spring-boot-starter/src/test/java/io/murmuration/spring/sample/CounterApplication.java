@@ -2,6 +2,7 @@ package io.murmuration.spring.sample;
 
 import io.murmuration.Group;
 import io.murmuration.Replica;
+import io.murmuration.machine.Keys;
 import java.util.concurrent.CompletionStage;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -28,7 +29,7 @@ public class CounterApplication {
     record CounterController(Replica<Counter> replica) {
         @PostMapping("/add/{amount}")
         CompletionStage<Long> add(@RequestHeader("Idempotency-Key") String key, @PathVariable long amount) {
-            return replica.ask(key, new Counter.Add(amount));
+            return replica.ask(Keys.anyOf(Keys.spellings(key)), new Counter.Add(amount));
         }
 
         @GetMapping("/value")

@@ -4,6 +4,8 @@ import java.util.List;
 
 /** Bugs in timers, effects, idempotency keys and dry runs. */
 final class ManagedMutants {
+    private static final String SPELLINGS =
+            "io.murmuration.testkit.sim.SimulatedSpellingsTest#aKeyIsAppliedOnceInAnySpelling";
     private static final String STATE = "core/apply/AppliedState.java";
     private static final String TASKS = "core/apply/leader/LeaderTasks.java";
     private static final String TABLES = "core/apply/ManagedTables.java";
@@ -89,9 +91,15 @@ final class ManagedMutants {
                         .withJobs("CRASH")
                         .caughtBy("MANAGED_STATE"),
                 Mutant.of("any command gets a key's reply", "idempotency keys", "a new command is silently dropped")
-                        .patch(STATE, "used.fingerprint() == keyed.fingerprint()", "id.index() > 0")
+                        .patch(STATE, "used.fingerprint() == keyed.fingerprint()", "used.index() > 0")
                         .withJobs("CRASH")
                         .caughtBy("KEY_ONCE"),
+                Mutant.of("only a key's own spelling is found", "idempotency keys", "a quoted retry pays twice")
+                        .patch(STATE, "firstOf(keyed.spellings())", "get(keyed.key())")
+                        .caughtByUnitTest(SPELLINGS),
+                Mutant.of("a key is retained in another spelling", "idempotency keys", "a retry on 0.3.0 pays twice")
+                        .patch("core/model/KeyedCommand.java", "subList(0, spellings.size() - 1)", "subList(1, 2)")
+                        .caughtByUnitTest(SPELLINGS),
                 Mutant.of("an aborted command is folded", "dry runs", "a fixed release applies a rejected command")
                         .patch(
                                 STATE,

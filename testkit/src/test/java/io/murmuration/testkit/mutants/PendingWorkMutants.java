@@ -85,7 +85,7 @@ final class PendingWorkMutants {
                         .withJobs("UPGRADE")
                         .caughtBy("SAME_STATE", "MANAGED_STATE"),
                 Mutant.of("a retry must have the same layout", "idempotency keys", "a caller pays twice")
-                        .patch(STATE, "used.contents() != 0 &&", "id.index() < 0 &&")
+                        .patch(STATE, "used.contents() != 0 &&", "used.index() < 0 &&")
                         .withJobs("UPGRADE")
                         .caughtBy("KEY_ONCE"),
                 Mutant.of("the size of replies decides what is applied", "sessions", "a reworded rejection diverges")

@@ -126,11 +126,11 @@ final class ItemRoutes {
                 .filter(header -> header.is("idempotency-key"))
                 .map(ItemRoutes::storedKey)
                 .toList();
-        if (keys.size() != 1 || keys.get(0).isEmpty() || keys.get(0).length() > Keys.LENGTH_MAX) {
+        if (keys.size() != 1 || Keys.spellings(keys.get(0)).isEmpty()) {
             throw new IllegalArgumentException("Send one Idempotency-Key header of 1 to " + Keys.LENGTH_MAX
                     + " characters. Choose a new key for each request, and keep it for retries.");
         }
-        return keys.get(0);
+        return Keys.anyOf(Keys.spellings(keys.get(0)));
     }
 
     /** Keys are stored with one character for each byte of the header, which Pekko HTTP has decoded as UTF-8. */

@@ -79,6 +79,7 @@ final class ServiceTest {
         assertThat(post("/items/bolt/restock?quantity=5", "k1")).isEqualTo("200 {\"available\":5}");
         String reserved = post("/items/bolt/reserve?quantity=3&seconds=600", "k2");
         assertThat(post("/items/bolt/reserve?seconds=600&quantity=3", "k2")).isEqualTo(reserved);
+        assertThat(post("/items/bolt/reserve?seconds=600&quantity=3", "\"k2\"")).isEqualTo(reserved);
         assertThat(post("/items/bolt/reserve?quantity=1&seconds=600", "k2")).startsWith("422 ");
         assertThat(post("/items/bolt/reserve?quantity=3&seconds=600", "k3"))
                 .isEqualTo("409 {\"error\":\"Only 2 available.\"}");

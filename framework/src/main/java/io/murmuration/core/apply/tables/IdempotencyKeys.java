@@ -50,6 +50,17 @@ public final class IdempotencyKeys {
         return byKey.get(key);
     }
 
+    /** The first of these spellings that is retained. An earlier release may have used each for its own command. */
+    public ManagedState.@Nullable Key firstOf(List<String> spellings) {
+        for (String spelling : spellings) {
+            ManagedState.Key used = get(spelling);
+            if (used != null) {
+                return used;
+            }
+        }
+        return null;
+    }
+
     /** Adds a key that is not retained. */
     public void add(ManagedState.Key key) {
         byKey.put(key.key(), key);

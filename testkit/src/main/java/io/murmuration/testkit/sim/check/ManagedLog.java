@@ -223,10 +223,16 @@ final class ManagedLog {
         if (keyed == null) {
             return false;
         }
-        ManagedModel.Key used = model.key(keyed.key());
+        ManagedModel.Key used = keyed.spellings().stream()
+                .map(model::key)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
         if (used == null) {
             if (fold != null || (aborted != null && aborted.cause() == Cause.FOLD_THREW)) {
-                model.use(new ManagedModel.Key(keyed.key(), keyed.fingerprint(), entry.index(), time.elapsedMillis()));
+                for (String key : keyed.spellings().subList(0, keyed.spellings().size() == 3 ? 2 : 1)) {
+                    model.use(new ManagedModel.Key(key, keyed.fingerprint(), entry.index(), time.elapsedMillis()));
+                }
             }
             return false;
         }

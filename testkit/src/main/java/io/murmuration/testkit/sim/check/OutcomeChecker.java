@@ -8,6 +8,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.testkit.Incomparable;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.node.Invariant;
@@ -19,6 +20,7 @@ import io.murmuration.testkit.sim.node.StateInvariant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -280,7 +282,11 @@ final class OutcomeChecker {
         }
         boolean write = call.command != null;
         SimCall logged = write ? callAt(call.index) : null;
-        call.deduplicated = logged != null && logged != call && call.key != null && call.key.equals(logged.key);
+        call.deduplicated = logged != null
+                && logged != call
+                && call.key != null
+                && logged.key != null
+                && !Collections.disjoint(CombinedKeys.spellingsOf(call.key), CombinedKeys.spellingsOf(logged.key));
         if (logged != null
                 && call.deduplicated
                 && (call.foldedAt != 0 || !Objects.equals(call.command, logged.command))) {

@@ -13,6 +13,7 @@ import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.ValueDigests;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.Reordered;
 import io.murmuration.testkit.sim.Violation;
@@ -134,7 +135,11 @@ public final class SimCodec implements Codec {
         Encoded encoded = asked(command);
         return key == null
                 ? encoded
-                : new KeyedCommand(key, layout << Integer.SIZE | fingerprint(command, encoded), encoded).wrapped();
+                : new KeyedCommand(
+                                CombinedKeys.spellingsOf(key),
+                                layout << Integer.SIZE | fingerprint(command, encoded),
+                                encoded)
+                        .wrapped();
     }
 
     /** The call that submitted a logged command, or null. */
@@ -169,6 +174,9 @@ public final class SimCodec implements Codec {
 
     @Override
     public int featureLevel(Encoded command) {
+        if (KeyedCommand.hasSpellings(command)) {
+            return FeatureLevel.CHECKED_REPLAY;
+        }
         if (entities || Intervention.of(command) != null) {
             return FeatureLevel.PENDING_WORK;
         }

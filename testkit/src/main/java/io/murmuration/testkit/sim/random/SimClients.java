@@ -3,9 +3,9 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Keys;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.testkit.sim.Call;
 import io.murmuration.testkit.sim.check.CallLog;
 import io.murmuration.testkit.sim.node.ActorKind;
@@ -167,7 +167,7 @@ public final class SimClients implements CallLog {
     private @Nullable String keyOf(Command<?> command) {
         String key = application.keys() == null ? null : application.keys().apply(random, command);
         if (key != null) {
-            Keys.requireValid(key);
+            CombinedKeys.requireValid(key);
         }
         return key;
     }

@@ -4,6 +4,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.testkit.sim.Call;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
@@ -15,6 +16,7 @@ import io.murmuration.testkit.sim.shards.TracedService.Look;
 import io.murmuration.testkit.sim.shards.TracedService.Traced;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -128,7 +130,12 @@ final class ServiceClients {
         Request request = request(caller, process, asked.shard());
         request.key = key;
         // Equal commands under one key are the same command, whichever caller has made them.
-        Asked sent = key == null ? asked : new Asked(~(long) key.hashCode(), asked.shard(), asked.command());
+        Asked sent = key == null
+                ? asked
+                : new Asked(
+                        ~(long) Collections.min(CombinedKeys.spellingsOf(key)).hashCode(),
+                        asked.shard(),
+                        asked.command());
         request.asked = sent;
         await(
                 request,
