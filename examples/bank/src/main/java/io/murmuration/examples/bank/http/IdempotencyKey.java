@@ -1,8 +1,11 @@
 package io.murmuration.examples.bank.http;
 
 import io.murmuration.examples.bank.ledger.Names;
+import io.murmuration.machine.Keys;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -22,9 +25,17 @@ record IdempotencyKey(String value, boolean usable) {
         if (given.isEmpty()) {
             return new IdempotencyKey(UUID.randomUUID().toString(), true);
         }
-        boolean usable = given.size() == 1 && Names.PAYMENT.isValid(given.get(0));
-        return new IdempotencyKey(
-                usable ? Names.stored(given.get(0)) : UUID.randomUUID().toString(), usable);
+        Optional<String> id = given.size() == 1 ? stored(given.get(0)) : Optional.empty();
+        return new IdempotencyKey(id.orElseGet(() -> UUID.randomUUID().toString()), id.isPresent());
+    }
+
+    /** The header as it was sent, which is what earlier releases look for, unless its quotes make it too long. */
+    static Optional<String> stored(String header) {
+        return Stream.concat(
+                        Stream.of(header), header.startsWith("\"") ? Keys.spellings(header).stream() : Stream.empty())
+                .filter(Names.PAYMENT::isValid)
+                .findFirst()
+                .map(Names::stored);
     }
 
     String paymentId() {

@@ -112,8 +112,7 @@ final class ShardedBackend implements Backend {
     private CompletionStage<HttpResponse> transferState(RequestOptions options) {
         String from = Body.account("from", options.query("from").orElse(""));
         String key = options.query("key")
-                .filter(Names.PAYMENT::isValid)
-                .map(Names::stored)
+                .flatMap(IdempotencyKey::stored)
                 .orElseThrow(() -> new Problem.Thrown(
                         Problem.malformed("key", "The key must be the transfer's Idempotency-Key, URL-encoded.")));
         return bank.query(new TransferOf(from, key), readTimeout(options))

@@ -11,6 +11,7 @@ import io.murmuration.examples.bank.ledger.BankCommand.Transfer;
 import io.murmuration.examples.bank.ledger.BankCommand.TransferReceipt;
 import io.murmuration.examples.bank.ledger.BankCommand.Withdraw;
 import io.murmuration.machine.Applied;
+import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import java.math.BigInteger;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -27,6 +29,9 @@ import org.pcollections.TreePMap;
  * minus withdrawals, no balance is negative, and a payment id is executed once.
  */
 public final class Ledger {
+    /** The machine version from which the payment ids {@code abc} and {@code "abc"} are one. */
+    public static final int QUOTED_IDS = 1;
+
     private final TreePMap<String, Long> balances;
     private final BigInteger total;
     private final PaymentMemory payments;
@@ -40,12 +45,18 @@ public final class Ledger {
     }
 
     /**
-     * The bank as a state machine.
+     * The bank as a state machine of version 0, which every release can run.
      *
      * @return the machine, from an empty ledger
      */
     public static StateMachine<Ledger> machine() {
+        return machine(0);
+    }
+
+    /** {@return the bank as a state machine that activates this machine version} */
+    public static StateMachine<Ledger> machine(int version) {
         return StateMachine.startingFrom(empty())
+                .version(version)
                 .on(Open.class, Ledger::open)
                 .on(Deposit.class, Ledger::deposit)
                 .on(Withdraw.class, Ledger::withdraw)
@@ -99,6 +110,17 @@ public final class Ledger {
     /** A payment of any kind: without {@code from} a deposit, without {@code to} a withdrawal. */
     record Payment(
             String id, @Nullable String from, @Nullable String to, long cents) {
+        /** Under the spelling of its id that is remembered, or else one that every retry looks for. */
+        Payment respelled(Meta meta, Predicate<String> remembered) {
+            if (meta.version() < QUOTED_IDS) {
+                return this;
+            }
+            List<String> spellings = Keys.spellings(id);
+            String withoutParameters = spellings.size() == 3 ? spellings.get(2) : id;
+            return new Payment(
+                    spellings.stream().filter(remembered).findFirst().orElse(withoutParameters), from, to, cents);
+        }
+
         boolean is(Remembered earlier) {
             return new Payment(earlier.paymentId(), earlier.from(), earlier.to(), earlier.cents()).equals(this);
         }
@@ -109,7 +131,8 @@ public final class Ledger {
         }
     }
 
-    private <R> Applied<Ledger, R> once(Payment payment, Meta meta, Function<Remembered, R> receipt) {
+    private <R> Applied<Ledger, R> once(Payment asked, Meta meta, Function<Remembered, R> receipt) {
+        Payment payment = asked.respelled(meta, id -> recall(id, meta.elapsed().toMillis()) != null);
         Remembered earlier = recall(payment.id(), meta.elapsed().toMillis());
         if (earlier != null) {
             return repeat(this, payment, earlier, receipt);

@@ -18,6 +18,7 @@ import io.murmuration.examples.bank.ledger.ShardQuery.TotalsOf;
 import io.murmuration.examples.bank.ledger.ShardQuery.TransferOf;
 import io.murmuration.examples.bank.ledger.TransferState.Stage;
 import io.murmuration.machine.Applied;
+import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
@@ -56,9 +57,14 @@ public record ShardLedger(Ledger ledger, Transfers transfers) {
      * @return the definition
      */
     public static ShardedGroup<ShardLedger> service(int shards) {
+        return service(shards, 0);
+    }
+
+    /** {@return the sharded bank, which activates this machine version} */
+    public static ShardedGroup<ShardLedger> service(int shards, int version) {
         return ShardedGroup.of(
                         "bank",
-                        machine(),
+                        machine(version),
                         ShardCommand.class,
                         ShardCommand::account,
                         ShardSettings.ofShards(shards).withReplicationFactor(REPLICAS))
@@ -69,7 +75,12 @@ public record ShardLedger(Ledger ledger, Transfers transfers) {
 
     /** {@return the state machine of one shard} */
     public static StateMachine<ShardLedger> machine() {
+        return machine(0);
+    }
+
+    private static StateMachine<ShardLedger> machine(int version) {
         return StateMachine.startingFrom(new ShardLedger(Ledger.empty(), Transfers.NONE))
+                .version(version)
                 .emitting(ShardCommand.Sent.class)
                 .on(Open.class, ShardLedger::open)
                 .on(Deposit.class, ShardLedger::deposit)
@@ -109,7 +120,8 @@ public record ShardLedger(Ledger ledger, Transfers transfers) {
     }
 
     /** Books the side of a caller's payment that is on this shard. A retry only repeats the outcome. */
-    private <R> Applied<ShardLedger, R> once(Payment payment, Meta meta, BiFunction<ShardLedger, Remembered, R> reply) {
+    private <R> Applied<ShardLedger, R> once(Payment asked, Meta meta, BiFunction<ShardLedger, Remembered, R> reply) {
+        Payment payment = asked.respelled(meta, id -> recall(id, meta.elapsed().toMillis()) != null);
         Remembered earlier = recall(payment.id(), meta.elapsed().toMillis());
         if (earlier != null) {
             return Ledger.repeat(this, payment, earlier, done -> reply.apply(this, done));
@@ -197,8 +209,11 @@ public record ShardLedger(Ledger ledger, Transfers transfers) {
 
     private Optional<TransferState> transferOf(TransferOf query) {
         // A query has no clock, so it finds a payment until that is evicted.
-        return Optional.ofNullable(recall(query.paymentId(), 0))
+        return Keys.spellings(query.paymentId()).stream()
+                .map(id -> recall(id, 0))
+                .filter(Objects::nonNull)
                 .filter(payment -> query.account().equals(payment.from()) && payment.to() != null)
+                .findFirst()
                 .map(this::stateOf);
     }
 
