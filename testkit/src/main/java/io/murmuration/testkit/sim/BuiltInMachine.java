@@ -34,7 +34,7 @@ enum BuiltInMachine {
                             .keyed(Wallets::key)
                             .withoutEncoding()
                             .seed(seed))
-                    .run(wallets);
+                    .runQuietly(wallets);
         }
         if (this == SHARDS) {
             Accounts bank = new Accounts(seed);
@@ -42,13 +42,13 @@ enum BuiltInMachine {
                             .atEnd("money is conserved", Accounts::conserveMoney)
                             .withoutEncoding()
                             .seed(seed))
-                    .run(bank);
+                    .runQuietly(bank);
         }
         if (this == REGISTERS || (this == MIXED && new SimRandom(~seed + 12).chance(0.4))) {
             return settings.apply(SimulatedCluster.of(Registers.machine())
                             .withoutEncoding()
                             .seed(seed))
-                    .run(Registers::next);
+                    .runQuietly(Registers::next);
         }
         Jobs jobs = new Jobs(seed);
         List<StateMachine<Long>> releases = jobs.releases();
@@ -59,7 +59,7 @@ enum BuiltInMachine {
         if (jobs.emits()) {
             cluster = cluster.handling(Jobs.Mail.class, jobs.handler());
         }
-        return settings.apply(cluster.withoutEncoding().seed(seed)).run(jobs::nextOfSeed);
+        return settings.apply(cluster.withoutEncoding().seed(seed)).runQuietly(jobs::nextOfSeed);
     }
 
     private SimulatedCluster<?> clusterOf(Wallets wallets) {

@@ -6,6 +6,7 @@ import io.murmuration.testkit.sim.random.Simulation;
 import io.murmuration.testkit.sim.shards.ServiceSimulation;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -24,6 +25,8 @@ import java.util.Map;
  * @param faults the number of faults, excluding those that affect a single message, effect or fsync
  * @param digest a hash of all events, which is equal for identical runs
  * @param coverage how often the run exercised timers, effects and idempotency keys (since 0.2.0)
+ * @param unevaluatedChecks a sentence for each {@code always}, {@code atEnd} or {@code handling} function that was
+ *     never called, and so could not fail (since 0.4.0)
  * @since 0.1.0
  */
 public record Report(
@@ -39,8 +42,34 @@ public record Report(
         long silences,
         long faults,
         long digest,
-        Coverage coverage) {
+        Coverage coverage,
+        List<String> unevaluatedChecks) {
     static final Report NOTHING = new Report(0, 0, 0, Duration.ZERO, 0, 0, 0, 0, 0, 0, 0, 0);
+
+    /** Copies the list. */
+    public Report {
+        unevaluatedChecks = List.copyOf(unevaluatedChecks);
+    }
+
+    /** Creates the report of a run that evaluated every check. */
+    public Report(
+            long seed,
+            long groups,
+            long steps,
+            Duration simulated,
+            long answered,
+            long failed,
+            long unknown,
+            long leaders,
+            long dozes,
+            long silences,
+            long faults,
+            long digest,
+            Coverage coverage) {
+        this(
+                seed, groups, steps, simulated, answered, failed, unknown, leaders, dozes, silences, faults, digest,
+                coverage, List.of());
+    }
 
     /** Creates the report of a run without timers, effects or idempotency keys. */
     public Report(
@@ -112,14 +141,31 @@ public record Report(
         return silences;
     }
 
-    Report with(Coverage covered) {
+    Report with(Coverage covered, UnevaluatedChecks checks) {
         return new Report(
-                seed, groups, steps, simulated, answered, failed, unknown, leaders, dozes, silences, faults, digest,
-                covered);
+                seed,
+                groups,
+                steps,
+                simulated,
+                answered,
+                failed,
+                unknown,
+                leaders,
+                dozes,
+                silences,
+                faults,
+                digest,
+                covered,
+                checks.lines());
     }
 
-    /** Returns the totals of both reports. */
+    /** Returns the totals of both reports, with the checks that neither has evaluated. */
     Report plus(Report other) {
+        List<String> inNeither = groups == 0
+                ? other.unevaluatedChecks
+                : unevaluatedChecks.stream()
+                        .filter(check -> other.groups == 0 || other.unevaluatedChecks.contains(check))
+                        .toList();
         return new Report(
                 0,
                 groups + other.groups,
@@ -133,7 +179,8 @@ public record Report(
                 silences + other.silences,
                 faults + other.faults,
                 digest ^ other.digest,
-                coverage.plus(other.coverage));
+                coverage.plus(other.coverage),
+                inNeither);
     }
 
     static Report of(long seed, int groups, ServiceSimulation simulation, long digest) {

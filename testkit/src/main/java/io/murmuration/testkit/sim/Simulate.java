@@ -181,6 +181,11 @@ final class Simulate implements Callable<Integer> {
             print(String.valueOf(violation.getMessage()));
         }
         print(sum.toString());
+        if (run.violations().isEmpty() && !sum.total().unevaluatedChecks().isEmpty()) {
+            print(String.valueOf(
+                    UnevaluatedChecks.violation(from, to, sum.total()).getMessage()));
+            return 1;
+        }
         return run.violations().isEmpty() ? 0 : 1;
     }
 

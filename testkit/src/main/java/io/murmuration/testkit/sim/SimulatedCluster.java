@@ -9,6 +9,7 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.ProductionCodec;
+import io.murmuration.testkit.sim.UnevaluatedChecks.Kind;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.StateInvariant;
 import io.murmuration.testkit.sim.node.Trace;
@@ -28,10 +29,14 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a group in one thread with virtual time. The protocol code is the production code; the network, disks, clocks
@@ -60,6 +65,7 @@ import org.jspecify.annotations.Nullable;
  * @since 0.1.0
  */
 public final class SimulatedCluster<S> {
+    private static final Logger LOG = LoggerFactory.getLogger(SimulatedCluster.class);
     private static final Duration LASTING_LEAST = Duration.ofSeconds(10);
     private static final int LASTING_TIMEOUTS = 20;
     private static final int SHARDS_MAX = 32;
@@ -160,8 +166,8 @@ public final class SimulatedCluster<S> {
 
     /**
      * Adds an invariant over all shards of a service, such as that money is conserved. It is checked at the end, when
-     * no sent command is pending. A run in which a single shard was recovered, restored or rolled back skips it,
-     * because that shard may have lost commands.
+     * no sent command is pending. A run skips it, and lists it in {@link Report#unevaluatedChecks}, if the recovery,
+     * restore or rollback of a single shard has left the shards in disagreement about a sent command.
      *
      * @param what a description, which appears in the violation
      * @param holds receives the state of each shard, by its number
@@ -401,7 +407,7 @@ public final class SimulatedCluster<S> {
     }
 
     /**
-     * Runs the simulation to its end.
+     * Runs the simulation to its end, and logs a warning for each of {@link Report#unevaluatedChecks}.
      *
      * @param workload generates the callers' commands
      * @return the run's statistics
@@ -409,6 +415,35 @@ public final class SimulatedCluster<S> {
      * @throws IllegalArgumentException if a node would refuse the state machine's types
      */
     public Report run(Workload workload) {
+        Report report = runQuietly(workload);
+        report.unevaluatedChecks().forEach(line -> LOG.warn("[seed {}] {}", seed, line));
+        return report;
+    }
+
+    /**
+     * Runs a range of seeds, one after another, and requires that each check is evaluated in at least one.
+     *
+     * @param from the first seed
+     * @param to the last seed, inclusive
+     * @param workloads creates the workload of a seed
+     * @return the totals of all runs, with seed 0
+     * @throws Violation if a run fails, or with the invariant {@code UNEVALUATED} if a check is among the
+     *     {@link Report#unevaluatedChecks} of every run
+     * @throws IllegalArgumentException if the range is empty
+     * @since 0.4.0
+     */
+    public Report runSeeds(long from, long to, LongFunction<? extends Workload> workloads) {
+        require(from <= to, "A range of seeds has the lower number first, not " + from + " to " + to + ".");
+        Report total = LongStream.rangeClosed(from, to)
+                .mapToObj(each -> seed(each).runQuietly(workloads.apply(each)))
+                .reduce(Report.NOTHING, Report::plus);
+        if (!total.unevaluatedChecks().isEmpty()) {
+            throw UnevaluatedChecks.violation(from, to, total);
+        }
+        return total;
+    }
+
+    Report runQuietly(Workload workload) {
         if (service != null) {
             return run(service, workload);
         }
@@ -421,12 +456,12 @@ public final class SimulatedCluster<S> {
                                 || options.version() > 0
                                 || !options.retention().equals(MachineOptions.Retention.DEFAULT));
         try {
-            return run(new SimApplication(workload, keys, handlers, managed));
+            return run(workload, managed);
         } catch (SimApplication.UsesTimers found) {
             if (trace != null) {
                 trace.accept("A fold has scheduled a timer, so the run starts again at the latest feature level.");
             }
-            return run(new SimApplication(workload, keys, handlers, true));
+            return run(workload, true);
         }
     }
 
@@ -444,13 +479,14 @@ public final class SimulatedCluster<S> {
                 "The replication factor is " + sharded.replicationFactor() + ", so " + nodes + " nodes are too few.");
         Trace lines = new Trace(trace);
         Codec values = codec == null ? null : codec.apply(machine);
+        UnevaluatedChecks checks = new UnevaluatedChecks();
         ServiceSimulation simulation = new ServiceSimulation(
                 new ServiceRun(
                         sharded,
-                        handlers,
+                        checks.tracking(handlers, sharded.handlers().keySet()),
                         values,
-                        invariants,
-                        atEnd,
+                        checks.tracking(Kind.ALWAYS, invariants),
+                        checks.tracking(Kind.AT_END, atEnd),
                         workload,
                         keys,
                         seed,
@@ -463,7 +499,8 @@ public final class SimulatedCluster<S> {
                 lines);
         try {
             simulation.run();
-            return Report.of(seed, sharded.shards() + 1, simulation, lines.digest());
+            return Report.of(seed, sharded.shards() + 1, simulation, lines.digest())
+                    .with(Coverage.NONE, checks);
         } catch (Violation violation) {
             throw simulation.report(violation, toString());
         } finally {
@@ -473,11 +510,17 @@ public final class SimulatedCluster<S> {
         }
     }
 
-    private Report run(SimApplication application) {
+    private Report run(Workload workload, boolean managed) {
+        UnevaluatedChecks checks = new UnevaluatedChecks();
+        SimApplication application = new SimApplication(workload, keys, checks.tracking(handlers, Set.of()), managed);
         List<String> names =
                 IntStream.rangeClosed(1, nodes).mapToObj(number -> "n" + number).toList();
         SimGroup group = SimGroup.of(
-                names, releases, codec == null ? null : codec.apply(lastRelease()), electionTimeout, invariants);
+                names,
+                releases,
+                codec == null ? null : codec.apply(lastRelease()),
+                electionTimeout,
+                checks.tracking(Kind.ALWAYS, invariants));
         Trace lines = new Trace(trace);
         Simulation simulation = new Simulation(
                 group,
@@ -492,7 +535,7 @@ public final class SimulatedCluster<S> {
         reportCalls(simulation);
         Report report = Report.of(seed, simulation, lines.digest());
         checked(simulation, lines, simulation::runIncident, () -> {});
-        return report.with(Coverage.of(simulation.tally()));
+        return report.with(Coverage.of(simulation.tally()), checks);
     }
 
     private void checked(Simulation simulation, Trace lines, Runnable part, Runnable onViolation) {

@@ -216,6 +216,10 @@ final class ServiceChecker implements SimObserver {
         return List.of(seen);
     }
 
+    boolean hasAppliedNothing() {
+        return everApplied.isEmpty();
+    }
+
     boolean wasEverApplied(long id) {
         return everApplied.contains(id);
     }
@@ -259,9 +263,35 @@ final class ServiceChecker implements SimObserver {
         List<Object> contents = new ArrayList<>();
         shards.forEach(shard -> contents.add(shard.content()));
         contents.forEach(this::requireSnapshot);
-        if (inconsistent.isEmpty()) {
+        if (inconsistent.isEmpty() || isConsistentCut(shards)) {
             run.atEnd().forEach(law -> require(law, List.copyOf(contents), "at the end"));
         }
+    }
+
+    /** Whether the shards have applied exactly the commands that they have sent, in order, as in a whole backup. */
+    private static boolean isConsistentCut(List<Traced> shards) {
+        record Queue(int sender, String effectKey, int target) {}
+        Map<Long, Queue> queues = new HashMap<>();
+        Map<Queue, List<Long>> sent = new HashMap<>();
+        for (int shard = 0; shard < shards.size(); shard++) {
+            for (History step : shards.get(shard).history().steps()) {
+                for (Parcel parcel : step.sent) {
+                    Queue queue = new Queue(shard, parcel.effectKey(), parcel.shard());
+                    queues.put(parcel.id(), queue);
+                    sent.computeIfAbsent(queue, first -> new ArrayList<>()).add(parcel.id());
+                }
+            }
+        }
+        Map<@Nullable Queue, List<Long>> applied = new HashMap<>();
+        for (Traced shard : shards) {
+            for (History step : shard.history().steps()) {
+                if (step.command instanceof Parcel parcel) {
+                    applied.computeIfAbsent(queues.get(parcel.id()), first -> new ArrayList<>())
+                            .add(parcel.id());
+                }
+            }
+        }
+        return applied.equals(sent);
     }
 
     private void requireSnapshot(Object state) {

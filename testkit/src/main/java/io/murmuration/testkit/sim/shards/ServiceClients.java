@@ -41,6 +41,7 @@ final class ServiceClients {
     private final double reads;
     private final List<Request> history = new ArrayList<>();
     private final Set<Request> open = new LinkedHashSet<>();
+    private final List<Runnable> stopped = new ArrayList<>();
     private boolean closed;
 
     /** One call. It has a command, a query or neither. */
@@ -95,6 +96,13 @@ final class ServiceClients {
         closed = true;
     }
 
+    /** Lets the callers continue after {@link #close}. */
+    void reopen() {
+        closed = false;
+        stopped.forEach(Runnable::run);
+        stopped.clear();
+    }
+
     boolean isIdle() {
         return open.isEmpty();
     }
@@ -103,7 +111,7 @@ final class ServiceClients {
         simulation.later(random.around(thinking), "", () -> {
             SimProcess process = random.pick(simulation.nodes());
             if (closed) {
-                return;
+                stopped.add(() -> next(caller, retry));
             } else if (!process.isUp()) {
                 next(caller, retry);
             } else if (retry != null) {

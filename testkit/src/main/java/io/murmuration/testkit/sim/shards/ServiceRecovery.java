@@ -44,6 +44,9 @@ final class ServiceRecovery {
     /** Several of the longest backoffs of a move or an effect. */
     private static final Duration SETTLING = Duration.ofMinutes(6);
 
+    /** Long enough for several calls of each caller. */
+    private static final Duration LATE_CALLS = Duration.ofSeconds(5);
+
     private final ServiceSimulation simulation;
     private final Operator operator;
     private final long timeout;
@@ -71,6 +74,13 @@ final class ServiceRecovery {
         await(Invariant.LIVENESS, FENCING * timeout, this::whyNotServing);
         await(Invariant.ONE_HISTORY, FENCING * timeout, this::whyNotOneHistory);
         await(Invariant.LIVENESS, FENCING * timeout, this::whyNotReachable);
+        if (simulation.checker().hasAppliedNothing()) {
+            // A short run ends before the service has started, and its checks would see only the initial states.
+            simulation.clients().reopen();
+            simulation.runUntil(simulation.now() + LATE_CALLS.toNanos());
+            simulation.clients().close();
+            await(Invariant.LIVENESS, FENCING * timeout, this::whyNotServing);
+        }
         erasesHalted = true;
         await(Invariant.PLACEMENT_SETTLES, settling(), this::whyNotSettled);
         await(Invariant.LIVENESS, settling(), this::whyNotDrained);
