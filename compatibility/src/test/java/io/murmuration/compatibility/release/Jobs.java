@@ -3,6 +3,7 @@ package io.murmuration.compatibility.release;
 import io.murmuration.Group;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardedGroup;
@@ -73,29 +74,32 @@ record Jobs(TreePMap<Long, Finish> done) {
         StateMachine.Builder<Jobs> builder =
                 StateMachine.startingFrom(new Jobs(TreePMap.empty())).emitting(Work.class);
         return (sends ? builder.emitting(Finish.class) : builder)
-                .on(Start.class, (jobs, start, meta) -> {
-                    Applied<Jobs, UUID> started = Applied.of(
-                                    jobs.plus(meta.index(), new Finish(start.job, Step.START)), meta.id())
-                            .schedule("timer-" + meta.index(), DELAY, new Finish(start.job, Step.TIMER))
-                            .emit("work-" + start.job, new Work(start.job));
-                    return sends ? started.emit("sent-" + start.job, new Finish(start.job, Step.SENT)) : started;
-                })
+                .on(Start.class, (jobs, start, meta) -> jobs.start(start, meta, sends))
                 .on(Finish.class, (jobs, finish, meta) -> Applied.of(jobs.plus(meta.index(), finish)))
-                .answering(
-                        Done.class,
-                        (jobs, query) -> jobs.done.values().stream()
-                                .filter(finish -> finish.step == query.step)
-                                .map(Finish::job)
-                                .toList())
+                .answering(Done.class, (jobs, query) -> jobs.withStep(query.step))
                 .covering(Change.class, Done.class);
     }
 
-    private static CompletionStage<Finish> perform(Work work) {
+    Applied<Jobs, UUID> start(Start start, Meta meta, boolean sends) {
+        Applied<Jobs, UUID> started = Applied.of(plus(meta.index(), new Finish(start.job, Step.START)), meta.id())
+                .schedule("timer-" + meta.index(), DELAY, new Finish(start.job, Step.TIMER))
+                .emit("work-" + start.job, new Work(start.job));
+        return sends ? started.emit("sent-" + start.job, new Finish(start.job, Step.SENT)) : started;
+    }
+
+    List<Integer> withStep(Step step) {
+        return done.values().stream()
+                .filter(finish -> finish.step == step)
+                .map(Finish::job)
+                .toList();
+    }
+
+    static CompletionStage<Finish> perform(Work work) {
         return new CompletableFuture<Finish>()
                 .completeOnTimeout(new Finish(work.job, Step.EFFECT), DELAY.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private Jobs plus(long index, Finish finish) {
+    Jobs plus(long index, Finish finish) {
         return new Jobs(done.plus(index, finish));
     }
 }

@@ -1,5 +1,6 @@
 package io.murmuration.compatibility.release;
 
+import io.murmuration.Explanation;
 import io.murmuration.GroupClient;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
@@ -7,28 +8,61 @@ import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.testkit.jvm.JvmChild;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A child JVM that runs {@link Jobs} as one group and as a sharded service. It uses only the API of 0.2.0, so it runs
- * on any build since.
+ * on any build since. With the system property {@link #ENTITIES}, it also runs {@link EntityJobs}.
  */
 @SuppressWarnings("deprecation") // also runs on the releases
-record JobsNode(Murmuration murmuration, Replica<Jobs> group, ShardedService service) {
+record JobsNode(Murmuration murmuration, List<Target> targets, ShardedService service) {
+    static final String ENTITIES = "jobs.entities";
+
     /** Separates the parts of an answer: one for each replica on this node. */
     static final String SEPARATOR = " | ";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** A group or service that runs jobs. */
+    interface Target {
+        GroupClient client();
+
+        CompletionStage<?> start(int job);
+
+        /** Names a job once for each time that the step was applied for it. */
+        CompletionStage<?> done(Jobs.Step step);
+    }
+
+    private record WholeState(GroupClient client) implements Target {
+        @Override
+        public CompletionStage<?> start(int job) {
+            return client.ask("job-" + job, new Jobs.Start(job), TIMEOUT);
+        }
+
+        @Override
+        public CompletionStage<?> done(Jobs.Step step) {
+            return client instanceof ShardedService sharded
+                    ? sharded.queryAll(new Jobs.Done(step), TIMEOUT).thenApply(all -> all.perShard())
+                    : client.query(new Jobs.Done(step), TIMEOUT);
+        }
+    }
+
     public static void main(String[] options) {
         MurmurationNode.run(options, node -> {
-            JobsNode jobs =
-                    new JobsNode(Murmuration.get(node.system()), node.start(Jobs.group()), node.start(Jobs.service()));
+            ShardedService service = node.start(Jobs.service());
+            List<Target> targets =
+                    new ArrayList<>(List.of(new WholeState(node.start(Jobs.group())), new WholeState(service)));
+            if (Boolean.getBoolean(ENTITIES)) {
+                targets.addAll(EntityJobs.startOn(node));
+            }
+            JobsNode jobs = new JobsNode(Murmuration.get(node.system()), targets, service);
             JvmChild.serve(request -> jobs.answer(request.split(" ", -1)).thenApply(String::valueOf));
             JvmChild.ready("");
         });
@@ -36,9 +70,9 @@ record JobsNode(Murmuration murmuration, Replica<Jobs> group, ShardedService ser
 
     private CompletionStage<?> answer(String[] words) {
         return switch (words[0]) {
-            case "start" ->
-                client(words[1]).ask("job-" + words[2], new Jobs.Start(Integer.parseInt(words[2])), TIMEOUT);
-            case "done" -> done(words[1], new Jobs.Done(Jobs.Step.valueOf(words[2])));
+            case "start" -> target(words[1]).start(Integer.parseInt(words[2]));
+            case "done" -> target(words[1]).done(Jobs.Step.valueOf(words[2]));
+            case "findings" -> onEachReplica(replica -> replica.explain().thenApply(Explanation::findings));
             case "ready" -> service.ready();
             case "pause" -> service.admin().pauseDeliveries(pauseId(words[1]), Duration.ofHours(1), TIMEOUT);
             case "resume" -> service.admin().resumeDeliveries(pauseId(words[1]), TIMEOUT);
@@ -56,22 +90,20 @@ record JobsNode(Murmuration murmuration, Replica<Jobs> group, ShardedService ser
         return new UUID(0, Long.parseLong(number));
     }
 
-    private GroupClient client(String name) {
-        return name.equals(Jobs.GROUP) ? group : service;
-    }
-
-    private CompletionStage<List<Integer>> done(String name, Jobs.Done query) {
-        return name.equals(Jobs.GROUP)
-                ? group.query(query, TIMEOUT)
-                : service.queryAll(query, TIMEOUT)
-                        .thenApply(all ->
-                                all.perShard().stream().flatMap(List::stream).toList());
+    private Target target(String name) {
+        return targets.stream()
+                .filter(target -> target.client().group().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     private CompletionStage<String> onEachReplica(Function<Replica<?>, CompletionStage<?>> request) {
-        List<CompletableFuture<String>> answers = murmuration.replicas().stream()
-                .map(replica ->
-                        request.apply(replica).thenApply(String::valueOf).toCompletableFuture())
+        return joined(murmuration.replicas().stream().map(request));
+    }
+
+    static CompletionStage<String> joined(Stream<CompletionStage<?>> parts) {
+        List<CompletableFuture<String>> answers = parts.map(
+                        part -> part.thenApply(String::valueOf).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(all -> answers.stream().map(CompletableFuture::join).collect(Collectors.joining(SEPARATOR)));

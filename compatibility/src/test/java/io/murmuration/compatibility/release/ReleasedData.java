@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 
-/** The archives of data that the releases wrote. Each release has one, which is never rewritten. */
+/** The archives of data that the releases wrote. They are never rewritten. */
 final class ReleasedData {
     static final String EARLIER_WITH_SERVICES = "io.murmuration.compatibility.release.ReleasedData#earlierWithServices";
 
     /** The subdirectory that {@link ServicesWriter} fills. {@link FixtureWriter} fills the root. */
     private static final String SERVICES = "services";
+
+    /** Ends the name of the archive that {@link EntitiesWriter} fills. */
+    private static final String ENTITIES = "-entities";
 
     private ReleasedData() {}
 
@@ -23,11 +27,20 @@ final class ReleasedData {
                 .toList();
     }
 
+    /** The releases that have entities and the generated HTTP API. */
+    static List<Release> withEntities() {
+        return List.copyOf(EnumSet.range(Release.V0_3_0, Release.NEWEST));
+    }
+
     static void extract(Release release, Path directory) throws IOException {
-        assertThat(archive(release))
-                .as("Record the data of %s: run ReleasedDataIT with -Dreleased-data.write.", release.version())
+        extract(archive(release, ""), directory);
+    }
+
+    private static void extract(Path archive, Path directory) throws IOException {
+        assertThat(archive)
+                .as("Record the data: run ReleasedDataIT with -Dreleased-data.write.")
                 .exists();
-        Zip.extract(archive(release), directory);
+        Zip.extract(archive, directory);
     }
 
     /** Returns the directory with the data of {@link ServicesWriter}. */
@@ -36,36 +49,36 @@ final class ReleasedData {
         return directory.resolve(SERVICES);
     }
 
-    /** Runs the writers on each release that has no archive yet. */
+    /** Returns the directory with the data of {@link EntitiesWriter}. */
+    static Path extractEntities(Release release, Path directory) throws IOException {
+        extract(archive(release, ENTITIES), directory.resolve("entities"));
+        return directory.resolve("entities");
+    }
+
+    /** Runs the writers of each archive that is missing. */
     static void recordMissing(Path scratch) throws Exception {
         for (Release release : Release.values()) {
-            if (!Files.exists(archive(release))) {
+            if (!Files.exists(archive(release, ""))) {
                 Path data = scratch.resolve(release.version());
-                run(release, FixtureWriter.class, data);
+                run(release, scratch, FixtureWriter.class, data);
                 if (release.isAtLeast(Release.V0_2_0)) {
-                    run(release, ServicesWriter.class, data.resolve(SERVICES));
+                    run(release, scratch, ServicesWriter.class, data.resolve(SERVICES));
                 }
-                Zip.create(data, archive(release));
+                Zip.create(data, archive(release, ""));
+            }
+            if (withEntities().contains(release) && !Files.exists(archive(release, ENTITIES))) {
+                Path data = scratch.resolve(release.version() + ENTITIES);
+                run(release, scratch, EntitiesWriter.class, data);
+                Zip.create(data, archive(release, ENTITIES));
             }
         }
     }
 
-    private static Path archive(Release release) {
-        return Path.of("src/test/released-data", release.version() + ".zip");
+    private static Path archive(Release release, String suffix) {
+        return Path.of("src/test/released-data", release.version() + suffix + ".zip");
     }
 
-    private static void run(Release release, Class<?> main, Path data) throws Exception {
-        Files.createDirectories(data);
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process writer = new ProcessBuilder(
-                        java, "-XX:TieredStopAtLevel=1", "-cp", release.classPath(), main.getName(), data.toString())
-                .redirectErrorStream(true)
-                .start();
-        try {
-            List<String> output = writer.inputReader().lines().toList();
-            assertThat(writer.waitFor()).as(String.join("\n", output)).isZero();
-        } finally {
-            writer.destroyForcibly();
-        }
+    private static void run(Release release, Path scratch, Class<?> main, Path data) throws Exception {
+        ServerProcess.run(release.classPath(), scratch, main, Files.createDirectories(data));
     }
 }

@@ -1,5 +1,6 @@
 package io.murmuration.compatibility.release;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -11,6 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A JVM of a release or of this build that listens on loopback ports. Closing kills it and its descendants. */
 final class ServerProcess implements AutoCloseable {
@@ -30,8 +33,22 @@ final class ServerProcess implements AutoCloseable {
         Path noSettings = Files.createFile(directory.resolve("empty.conf"));
         builder.environment().put("JAVA_TOOL_OPTIONS", "\"-Dconfig.file=" + noSettings + "\"");
         builder.environment().put("MURMURATION_ADMIN_TOKEN", ADMIN_TOKEN);
+        // A killed JVM leaves RocksDB's native library behind.
+        builder.environment().put("ROCKSDB_SHAREDLIB_DIR", directory.toString());
         log = directory.resolve("output.log");
         process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    }
+
+    /** Runs a program in a new directory below {@code scratch}, and requires the exit code 0. */
+    static void run(String classPath, Path scratch, Class<?> main, Object... arguments) throws Exception {
+        Path directory = Files.createTempDirectory(scratch, main.getSimpleName());
+        List<String> words = Stream.of(arguments).map(String::valueOf).toList();
+        try (ServerProcess program = new ServerProcess(classPath, directory, main, words)) {
+            boolean succeeded = program.process.waitFor(8, TimeUnit.MINUTES) && program.process.exitValue() == 0;
+            assertThat(succeeded)
+                    .withFailMessage("%s failed:%n%s", main, Files.readString(program.log))
+                    .isTrue();
+        }
     }
 
     void awaitListening(Collection<Integer> ports) throws IOException {

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +22,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
@@ -31,18 +31,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * JVMs of a release are upgraded under load, and one is rolled back on the way. They run a group and a sharded service
- * whose commands have idempotency keys, set timers, emit effects and send commands between shards.
+ * JVMs of a release are upgraded under load. One is rolled back and upgraded again, and after the activation one is
+ * killed. They run groups and sharded services whose commands have idempotency keys, set timers, emit effects and send
+ * commands.
  */
 @Tag("extended")
 @Tag("parallel")
 final class ServicesUpgradeIT {
     private static final Duration LONG = FixtureNode.TIMEOUT;
-    private static final List<String> TARGETS = List.of(Jobs.GROUP, Jobs.SERVICE);
-
-    /** The plain group, the shards and the placement group. */
-    private static final int GROUPS = Jobs.SHARDS + 2;
-
     private static final int IN_FLIGHT_MAX = 64;
 
     private final AtomicInteger lastJob = new AtomicInteger();
@@ -56,48 +52,44 @@ final class ServicesUpgradeIT {
     /** Bounds the requests in flight, so that a slow machine gets less load. */
     private final Semaphore room = new Semaphore(IN_FLIGHT_MAX);
 
+    private final List<String> targets = new ArrayList<>(List.of(Jobs.GROUP, Jobs.SERVICE));
+
+    /** The plain groups and the shards. */
+    private int jobGroups = 1 + Jobs.SHARDS;
+
+    private int placementGroups = 1;
+
     @OnNewestRelease
     void appliesEverythingExactlyOnce(Release release) throws Exception {
-        String old = release.classPath();
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         try (JvmCluster cluster = JvmCluster.create()) {
-            List<JvmNode> nodes = nodes(cluster, old);
-            JvmNode n1 = nodes.get(0);
-            JvmNode n2 = nodes.get(1);
-            JvmNode n3 = nodes.get(2);
+            if (release.isAtLeast(Release.V0_3_0)) {
+                // A killed JVM leaves RocksDB's native library in its temporary directory.
+                cluster.options(
+                        "-D" + JobsNode.ENTITIES + "=true",
+                        "-Djava.io.tmpdir=" + Files.createDirectory(cluster.folder("temporary")));
+                targets.addAll(List.of(EntityJobs.GROUP, EntityJobs.SERVICE));
+                jobGroups += 1 + EntityJobs.SHARDS;
+                placementGroups++;
+            }
+            List<JvmNode> nodes = nodes(cluster, release);
             cluster.run(() -> {
                 cluster.startAll(LONG);
                 nodes.forEach(this::serve);
-                var unused = load.scheduleWithFixedDelay(this::startJob, 0, 40, TimeUnit.MILLISECONDS);
-
-                // Commands that the release sent are certain to be in flight when this build takes over.
-                succeed(n2, "pause 1");
-                restart(n1, null);
-                succeed(n1, "lead n1");
-                assertThat(succeed(n1, "resume 1"))
-                        .as("why the pause was broken")
-                        .isEqualTo("Optional.empty");
-                requireEqualReplicas(n1);
-
-                // And the other way around.
-                succeed(n1, "pause 2");
-                restart(n1, old);
-                succeed(n1, "lead n1");
-                assertThat(succeed(n1, "resume 2"))
-                        .as("why the pause was broken")
-                        .isEqualTo("Optional.empty");
-
-                for (JvmNode node : List.of(n2, n3, n1)) {
-                    restart(node, null);
-                }
-                awaitWorkOn(n1);
+                var unused =
+                        load.scheduleWithFixedDelay(this::startJob, 0, 25L * targets.size(), TimeUnit.MILLISECONDS);
+                upgrade(nodes, release);
+                rollBack(nodes.get(0), release);
+                activate(nodes);
                 load.shutdown();
                 assertThat(load.awaitTermination(LONG.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
                 requireEachStepOnce(nodes);
-                requireEqualReplicas(n2);
+                requireEqualReplicas(nodes.get(1));
                 for (JvmNode node : nodes) {
-                    awaitAllReplicas(node, "featureLevel=" + FeatureLevel.LATEST + ",");
+                    eventually()
+                            .untilAsserted(() ->
+                                    assertThat(onEachReplica(node, "findings")).containsOnly("[]"));
                 }
             });
         } finally {
@@ -112,7 +104,44 @@ final class ServicesUpgradeIT {
         appliesEverythingExactlyOnce(release);
     }
 
-    private static List<JvmNode> nodes(JvmCluster cluster, String classPath) throws IOException {
+    /** The first node holds the groups at the release's feature level. */
+    private void upgrade(List<JvmNode> nodes, Release release) {
+        JvmNode n1 = nodes.get(0);
+        // Commands that the release sent are certain to be in flight when this build takes over.
+        succeed(nodes.get(1), "pause 1");
+        restart(n1.options("-Dmurmuration.feature-level-max=" + release.featureLevel()), null);
+        takeOver(n1, "resume 1");
+        restart(nodes.get(1), null);
+        restart(nodes.get(2), null);
+    }
+
+    private void rollBack(JvmNode node, Release release) throws Exception {
+        // Commands that this build sent are certain to be in flight when the release takes over.
+        succeed(node, "pause 2");
+        restart(node, release.classPath());
+        takeOver(node, "resume 2");
+        awaitAllReplicas(node, "featureLevel=" + release.featureLevel() + ",");
+    }
+
+    /** The first node meets the files of its first upgrade again, and then replays a log that spans the activation. */
+    private void activate(List<JvmNode> nodes) {
+        JvmNode n1 = nodes.get(0);
+        restart(n1.options(), null);
+        nodes.forEach(node -> awaitAllReplicas(node, "featureLevel=" + FeatureLevel.LATEST + ","));
+        replace(n1, JvmNode::kill, null);
+        awaitWorkOn(n1);
+    }
+
+    /** Makes a node lead a mixed cluster, and retries there some requests that the other build has answered. */
+    private void takeOver(JvmNode node, String resume) {
+        List<String> answered = replies.keySet().stream().limit(IN_FLIGHT_MAX).toList();
+        succeed(node, "lead " + node.name());
+        assertThat(succeed(node, resume)).as("why the pause was broken").isEqualTo("Optional.empty");
+        requireSameReplies(node, answered);
+        requireEqualReplicas(node);
+    }
+
+    private static List<JvmNode> nodes(JvmCluster cluster, Release release) throws Exception {
         Path data = Files.createDirectory(cluster.folder("data"));
         String addresses = FixtureNode.freeAddresses();
         List<JvmNode> nodes = new ArrayList<>();
@@ -120,20 +149,23 @@ final class ServicesUpgradeIT {
             List<String> options = new ArrayList<>(FixtureNode.options(name, NAMES, addresses, data));
             // Leaders stay where the test puts them.
             options.add("-Dmurmuration.sharding.concurrent-transfers=0");
-            options.add("-Dmurmuration.journal.segment-bytes=256KiB");
+            options.add("-Dmurmuration.journal.segment-bytes=64KiB");
+            if (release.isAtLeast(Release.V0_3_0)) {
+                options.addAll(EntitiesWriter.options(EntitiesWriter.STORAGE.get(name)));
+            }
             nodes.add(cluster.node(name, JobsNode.class, options.toArray(String[]::new))
-                    .classPath(classPath));
+                    .classPath(release.classPath()));
         }
         return nodes;
     }
 
     private void startJob() {
-        if (!room.tryAcquire(TARGETS.size())) {
+        if (!room.tryAcquire(targets.size())) {
             return;
         }
         int job = lastJob.incrementAndGet();
         List<JvmNode> nodes = List.copyOf(serving);
-        for (String target : TARGETS) {
+        for (String target : targets) {
             String request = "start " + target + " " + job;
             var unused = nodes.get(job % nodes.size()).ask(request).whenComplete((answer, exited) -> {
                 if (exited == null && answer.startsWith("!")) {
@@ -150,9 +182,13 @@ final class ServicesUpgradeIT {
     private void restart(JvmNode node, String classPath) {
         awaitWorkOn(node);
         succeed(node, "snapshot");
+        replace(node, JvmNode::terminate, classPath);
+    }
+
+    private void replace(JvmNode node, Consumer<JvmNode> stop, String classPath) {
         awaitWorkOn(node);
         serving.remove(node);
-        node.terminate();
+        stop.accept(node);
         node.awaitExit(LONG);
         requireNothingUnreadable(node);
         node.classPath(classPath).start();
@@ -174,38 +210,31 @@ final class ServicesUpgradeIT {
     }
 
     /** Leaves out the placement group, which has timers and effects of its own. */
-    private static void awaitJobReplicas(JvmNode node, String statusPattern) {
+    private void awaitJobReplicas(JvmNode node, String statusPattern) {
         Pattern expected = Pattern.compile(statusPattern);
         eventually()
                 .untilAsserted(() -> assertThat(onEachReplica(node, "status"))
                         .filteredOn(status -> !status.contains("-placement"))
-                        .hasSize(GROUPS - 1)
+                        .hasSize(jobGroups)
                         .allMatch(expected.asPredicate(), statusPattern));
     }
 
     /** Repeats every request with its key, which also settles those whose outcome was unknown. */
     private void requireEachStepOnce(List<JvmNode> nodes) {
         eventually().until(() -> room.availablePermits() == IN_FLIGHT_MAX);
-        assertThat(failures).noneMatch(failure -> failure.matches(".*(Unsupported|Rejected|KeyReused|ReplyLost).*"));
+        assertThat(failures)
+                .noneMatch(failure -> failure.matches(".*(Unsupported|Rejected|KeyReused|ReplyLost|HTTP (4..|500)).*"));
         List<Integer> jobs = IntStream.rangeClosed(1, lastJob.get()).boxed().toList();
-        for (String target : TARGETS) {
-            List<String> requests =
-                    jobs.stream().map(job -> "start " + target + " " + job).toList();
-            List<CompletableFuture<String>> answers =
-                    requests.stream().map(nodes.get(0)::ask).toList();
-            for (int at = 0; at < requests.size(); at++) {
-                String answer = answers.get(at).join();
-                assertThat(answer)
-                        .as(requests.get(at))
-                        .doesNotStartWith("!")
-                        .isEqualTo(replies.getOrDefault(requests.get(at), answer));
-            }
+        for (String target : targets) {
+            requireSameReplies(
+                    nodes.get(0),
+                    jobs.stream().map(job -> "start " + target + " " + job).toList());
         }
         for (JvmNode node : nodes) {
             awaitJobReplicas(node, "timers=0, effects=0,");
             requireNothingUnreadable(node);
         }
-        for (String target : TARGETS) {
+        for (String target : targets) {
             for (Jobs.Step step : Jobs.Step.values()) {
                 String done = succeed(nodes.get(1), "done " + target + " " + step);
                 assertThat(Pattern.compile("\\d+").matcher(done).results().map(job -> Integer.valueOf(job.group())))
@@ -216,10 +245,25 @@ final class ServicesUpgradeIT {
         }
     }
 
-    private static void requireEqualReplicas(JvmNode node) {
+    private void requireSameReplies(JvmNode node, List<String> requests) {
+        for (int from = 0; from < requests.size(); from += IN_FLIGHT_MAX) {
+            List<String> batch = requests.subList(from, Math.min(from + IN_FLIGHT_MAX, requests.size()));
+            List<CompletableFuture<String>> answers =
+                    batch.stream().map(node::ask).toList();
+            for (int at = 0; at < batch.size(); at++) {
+                String answer = answers.get(at).join();
+                assertThat(answer)
+                        .as(batch.get(at))
+                        .doesNotStartWith("!")
+                        .isEqualTo(replies.getOrDefault(batch.get(at), answer));
+            }
+        }
+    }
+
+    private void requireEqualReplicas(JvmNode node) {
         assertThat(onEachReplica(node, "verify"))
                 .as("the differing and the silent replicas")
-                .hasSize(GROUPS)
+                .hasSize(jobGroups + placementGroups)
                 .containsOnly("[] {}");
     }
 
@@ -229,10 +273,10 @@ final class ServicesUpgradeIT {
                 .doesNotContain("cannot be used", "has no state", "cannot read", "was dropped", "diverge");
     }
 
-    private static void awaitAllReplicas(JvmNode node, String inStatus) {
+    private void awaitAllReplicas(JvmNode node, String inStatus) {
         eventually()
                 .untilAsserted(() -> assertThat(onEachReplica(node, "status"))
-                        .hasSize(GROUPS)
+                        .hasSize(jobGroups + placementGroups)
                         .allMatch(status -> status.contains(inStatus), inStatus));
     }
 

@@ -21,7 +21,6 @@ import io.murmuration.examples.bank.ledger.ShardQuery;
 import io.murmuration.machine.Command;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedService;
-import io.murmuration.testkit.jvm.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +34,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.pekko.stream.javadsl.FileIO;
 import org.awaitility.Awaitility;
 
@@ -57,12 +55,10 @@ final class ServicesWriter {
     static final ShardCommand.Deposit DEPOSIT = new ShardCommand.Deposit("ann", 1_000, "deposit");
     static final ShardCommand.Transfer TRANSFER = new ShardCommand.Transfer("ann", "bob", 300, "transfer");
 
-    private static final String TOKEN = "the-admin-token-of-the-recorded-nodes";
     private static final Credit UNCONFIRMED = new Credit("ann", "unconfirmed credit", 77);
 
     private final Path data;
-    private final Map<String, Integer> managementPorts = NAMES.stream()
-            .collect(Collectors.toMap(name -> name, name -> FreePorts.take(1).get(0)));
+    private final ManagementPorts ports = new ManagementPorts();
     private final Map<String, String> deliveries = new ConcurrentHashMap<>();
     private final Set<String> unconfirmedAppliedBy = ConcurrentHashMap.newKeySet();
     private final FixtureCluster cluster;
@@ -71,13 +67,7 @@ final class ServicesWriter {
 
     private ServicesWriter(Path data) {
         this.data = data;
-        this.cluster = new FixtureCluster(
-                data,
-                NAMES,
-                name -> List.of(
-                        "-Dmurmuration.bootstrap.management=on",
-                        "-Dmurmuration.admin.token=" + TOKEN,
-                        "-Dpekko.management.http.port=" + managementPorts.get(name)));
+        this.cluster = new FixtureCluster(data, NAMES, name -> ports.options(name, List.of()));
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -243,23 +233,16 @@ final class ServicesWriter {
 
     private void backUp() throws IOException {
         Path backups = Files.createDirectories(data.resolve(BACKUPS));
-        Path token = Files.writeString(data.resolve("token"), TOKEN);
-        List<String> urls = managementPorts.values().stream()
-                .map(port -> "http://127.0.0.1:" + port)
-                .toList();
         murmuration(
                 "backup",
-                "--url=" + urls.get(0),
-                "--token-file=" + token,
+                "--url=" + ports.url("n1"),
                 "--group=" + GROUP,
                 "--out=" + backups.resolve(GROUP + ".backup"));
         murmuration(
                 "backup",
-                "--url=" + String.join(",", urls),
-                "--token-file=" + token,
+                "--url=" + ports.urls(),
                 "--service=" + Accounts.SERVICE,
                 "--out=" + backups.resolve(Accounts.SERVICE));
-        Files.delete(token);
     }
 
     /** A count from the status of each of the script's groups. */

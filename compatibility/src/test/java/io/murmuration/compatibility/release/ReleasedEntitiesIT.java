@@ -1,0 +1,170 @@
+package io.murmuration.compatibility.release;
+
+import static io.murmuration.compatibility.release.FixtureCluster.murmuration;
+import static io.murmuration.compatibility.release.FixtureNode.NAMES;
+import static io.murmuration.compatibility.release.FixtureNode.join;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.murmuration.GroupClient;
+import io.murmuration.Murmuration;
+import io.murmuration.Replica;
+import io.murmuration.StateComparison;
+import io.murmuration.Status;
+import io.murmuration.core.model.FeatureLevel;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * This build reads the tables of entities that a release left in its data directories and backups, finishes their
+ * pending work exactly once, and recognizes the retries of HTTP requests.
+ */
+@Tag("extended")
+@Tag("parallel")
+final class ReleasedEntitiesIT {
+    private static final String RELEASES = "io.murmuration.compatibility.release.ReleasedData#withEntities";
+    private static final Map<String, String> OTHER_STORAGE = Map.of("n1", "heap", "n2", "disk", "n3", "disk");
+    private static final String FETCHED = "the snapshots that replicas fetched instead of reading their own";
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    Path directory;
+
+    @OnNewestRelease
+    void finishesTheWorkInTheDataDirectories(Release release) throws Exception {
+        Path data = ReleasedData.extractEntities(release, directory);
+
+        requireFinished(data, data, EntitiesWriter.STORAGE);
+    }
+
+    @ParameterizedTest
+    @MethodSource(RELEASES)
+    @Tag("slow")
+    void convertsTheTablesBetweenHeapAndDisk(Release release) throws Exception {
+        Path data = ReleasedData.extractEntities(release, directory);
+
+        requireFinished(data, data, OTHER_STORAGE);
+    }
+
+    @ParameterizedTest
+    @MethodSource(RELEASES)
+    @Tag("slow")
+    void finishesTheWorkInTheBackups(Release release) throws Exception {
+        Path backups = ReleasedData.extractEntities(release, directory).resolve(ServicesWriter.BACKUPS);
+        Path data = Files.createDirectory(directory.resolve("restored"));
+        for (String node : NAMES) {
+            murmuration(
+                    "restore",
+                    backups.resolve(Card.GROUP + ".backup"),
+                    backups.resolve(Card.SERVICE),
+                    "--data-dir=" + data.resolve(node),
+                    "--node=" + node,
+                    "--members=" + String.join(",", NAMES));
+        }
+
+        requireFinished(data, backups, EntitiesWriter.STORAGE);
+    }
+
+    @Test
+    @Tag("slow")
+    void failsIfANodeCannotReadATableThatItsPeersCanReplace() throws Exception {
+        Path data = ReleasedData.extractEntities(Release.NEWEST, directory);
+        Files.move(data.resolve("n3/tables").resolve(Card.GROUP), directory.resolve("elsewhere"));
+
+        assertThatThrownBy(() -> requireFinished(data, data, EntitiesWriter.STORAGE))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining(FETCHED);
+    }
+
+    private static void requireFinished(Path data, Path recordings, Map<String, String> storage) throws IOException {
+        try (FixtureCluster cluster = new FixtureCluster(data, NAMES, name -> options(storage.get(name)))) {
+            MeterRegistry meters = new SimpleMeterRegistry();
+            NAMES.forEach(name ->
+                    Murmuration.get(cluster.node(name).system()).metrics().bindTo(meters));
+            List<GroupClient> groups = cluster.onEach(node -> node.start(Card.group(Card::deliver)));
+            List<GroupClient> services = cluster.onEach(node -> node.start(Card.service(NAMES.size(), Card::deliver)));
+            awaitIdle(cluster);
+
+            for (List<GroupClient> clients : List.of(groups, services)) {
+                CardsRecording recorded =
+                        CardsRecording.read(recordings, clients.get(0).group());
+                requireRetriesToMatch(CardsRecording.serve(cluster.node("n2"), clients.get(1)), recorded);
+                clients.forEach(client -> requireCards(CardsRecording.cardsOf(client), recorded));
+            }
+            for (Replica<?> replica :
+                    Murmuration.get(cluster.node("n1").system()).replicas()) {
+                StateComparison replicas = join(replica.admin().verify(TIMEOUT));
+                assertThat(replicas.differing())
+                        .as("the diverged replicas of %s", replica.group())
+                        .isEmpty();
+                assertThat(replicas.unanswered()).isEmpty();
+            }
+            assertThat(meters.get("murmuration.snapshots")
+                            .tag("result", "received")
+                            .meters())
+                    .as(FETCHED)
+                    .map(meter -> meter.measure().iterator().next().getValue())
+                    .containsExactly(0.0, 0.0, 0.0);
+        }
+    }
+
+    /** No group may start anew in place of one that cannot be read, and no follower may fall behind a snapshot. */
+    private static List<String> options(String storage) {
+        List<String> options = new ArrayList<>(EntitiesWriter.options(storage));
+        options.addAll(List.of("-Dmurmuration.bootstrap-mode=never", "-Dmurmuration.tail-bytes-max=1MiB"));
+        return options;
+    }
+
+    private static void awaitIdle(FixtureCluster cluster) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(EntitiesWriter.tables(cluster))
+                        .hasSize(NAMES.size() * (Card.SHARDS + 1))
+                        .allSatisfy(replica -> assertThat(join(replica.status()))
+                                .returns(null, Status::problem)
+                                .returns(FeatureLevel.LATEST, Status::featureLevel)
+                                .returns(0, Status::effects)
+                                .returns(0, Status::timers)));
+    }
+
+    private static void requireRetriesToMatch(URI server, CardsRecording recorded) throws IOException {
+        assertThat(recorded.calls()).map(CardsRecording.Call::header).contains("bare-first-0", "\"quoted-first-0\"");
+        for (CardsRecording.Call call : recorded.calls()) {
+            assertThat(CardsRecording.call(server, call.header(), call.body())).isEqualTo(call);
+            assertThat(CardsRecording.call(server, call.header(), call.body().replace("call", "other"))
+                            .outcome())
+                    .contains("key-reused");
+        }
+    }
+
+    private static void requireCards(Map<String, Card> cards, CardsRecording recorded) {
+        Map<String, Card> expected = new TreeMap<>(recorded.cards());
+        recorded.pending()
+                .forEach(book -> expected.compute(book.card(), (key, card) -> card.with(book.note(), book.amount())));
+
+        assertThat(cards).containsOnlyKeys(expected.keySet());
+        cards.forEach((key, card) -> {
+            assertThat(card.balance())
+                    .as("the balance of %s", key)
+                    .isEqualTo(expected.get(key).balance());
+            assertThat(card.notes())
+                    .as("the commands of %s", key)
+                    .startsWith(recorded.cards().get(key).notes().toArray(String[]::new))
+                    .containsExactlyInAnyOrderElementsOf(expected.get(key).notes());
+        });
+    }
+}
