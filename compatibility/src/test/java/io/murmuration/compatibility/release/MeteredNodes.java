@@ -15,7 +15,6 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.Sharding;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -23,10 +22,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Two nodes that together export every metric, because they use each feature that has series of its own. It uses only
+ * Two nodes that export every metric of 0.2.0, because they use each feature that has series of its own. It uses only
  * the API of 0.2.0, so that it runs on that release too.
  */
 @SuppressWarnings("deprecation") // also runs on the releases
@@ -39,11 +39,17 @@ public final class MeteredNodes {
 
     private MeteredNodes() {}
 
-    /** The ports: remoting of n1 and n2, management of n1 and n2, and the one that lists Micrometer's meters. */
-    public static void main(String[] ports) throws IOException {
+    /**
+     * The ports: remoting of n1 and n2, management of n1 and n2, and the one that lists Micrometer's meters. If
+     * {@code true} follows, a {@link MeteredEntitiesNode} runs too, and the last port has its metrics at {@code /n3}.
+     */
+    public static void main(String[] ports) throws Exception {
+        FixtureWriter.haltOnFailure();
         MeterRegistry registry = new SimpleMeterRegistry();
         Replica<Long> orders = start(1, ports, registry);
         start(2, ports, registry);
+        Supplier<String> third =
+                Boolean.parseBoolean(ports[5]) ? MeteredEntitiesNode.start(registry)::scrape : () -> "";
         orders.ask("key", new Place("item"), TIMEOUT)
                 .thenCompose(placed -> orders.snapshot(TIMEOUT))
                 .toCompletableFuture()
@@ -51,18 +57,27 @@ public final class MeteredNodes {
 
         HttpServer server = HttpServer.create(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(ports[4])), 0);
-        server.createContext("/", exchange -> {
-            try (exchange) {
-                String meters = registry.getMeters().stream()
+        serve(server, "/n3", third);
+        serve(
+                server,
+                "/meters",
+                () -> registry.getMeters().stream()
                         .map(Meter::getId)
                         .filter(id -> id.syntheticAssociation() == null) // not this registry's gauges for buckets
+                        .filter(id -> id.getType()
+                                != Meter.Type.LONG_TASK_TIMER) // nor what Micrometer adds to an observation
                         .map(MeteredNodes::describe)
-                        .collect(Collectors.joining("\n"));
+                        .collect(Collectors.joining("\n")));
+        server.start();
+    }
+
+    private static void serve(HttpServer server, String path, Supplier<String> text) {
+        server.createContext(path, exchange -> {
+            try (exchange) {
                 exchange.sendResponseHeaders(200, 0);
-                exchange.getResponseBody().write(meters.getBytes(StandardCharsets.UTF_8));
+                exchange.getResponseBody().write(text.get().getBytes(StandardCharsets.UTF_8));
             }
         });
-        server.start();
     }
 
     private static Replica<Long> start(int n, String[] ports, MeterRegistry registry) {

@@ -52,7 +52,7 @@ final class MetricCompatibilityIT {
                         "murmuration.asks counter [node, outcome]",
                         "murmuration_sharding_leaders [node, sharded_service]");
 
-        awaitExported(CurrentBuild.classPath(), released);
+        awaitExported(CurrentBuild.classPath(), Release.NEWEST, released);
 
         List<String> unknown = List.of("murmuration_unknown [node]", "murmuration.asks counter [node]");
         assertThat(missing(unknown)).isEqualTo(unknown);
@@ -65,25 +65,30 @@ final class MetricCompatibilityIT {
     void recordsWhatTheReleaseExports(Release release) throws Exception {
         List<String> recorded = release.recorded("metrics.txt");
 
-        awaitExported(release.classPath(), recorded);
+        awaitExported(release.classPath(), release, recorded);
 
-        assertThat(exported).containsExactlyInAnyOrderElementsOf(recorded);
+        assertThat(exported.stream().filter(line -> !recorded.contains(line)))
+                .as("lines to add to metrics.txt")
+                .isEmpty();
         String page = Files.readString(release.sources().resolve("docs/operations/monitoring.md"));
         assertThat(DOCUMENTED.matcher(page).results().map(row -> row.group(1)))
                 .isNotEmpty()
                 .allSatisfy(name -> assertThat(recorded).anyMatch(line -> line.matches(name + "(_bucket)? .*")));
     }
 
-    private void awaitExported(String classPath, List<String> expected) throws IOException {
-        List<String> arguments = ports.stream().map(String::valueOf).toList();
+    private void awaitExported(String classPath, Release release, List<String> expected) throws IOException {
+        List<String> arguments = Stream.<Object>concat(ports.stream(), Stream.of(release.isAtLeast(Release.V0_3_0)))
+                .map(String::valueOf)
+                .toList();
         try (ServerProcess nodes = new ServerProcess(classPath, directory, MeteredNodes.class, arguments)) {
             nodes.awaitListening(ports);
             await().atMost(Duration.ofMinutes(1))
                     .pollInterval(Duration.ofMillis(500))
                     .untilAsserted(() -> {
-                        get(ports.get(4)).lines().forEach(exported::add);
-                        scrape(ports.get(2)).forEach(exported::add);
-                        scrape(ports.get(3)).forEach(exported::add);
+                        get(ports.get(4), "/meters").lines().forEach(exported::add);
+                        scrape(ports.get(2), "/metrics").forEach(exported::add);
+                        scrape(ports.get(3), "/metrics").forEach(exported::add);
+                        scrape(ports.get(4), "/n3").forEach(exported::add);
                         assertThat(missing(expected))
                                 .as("released metrics that are not exported")
                                 .isEmpty();
@@ -95,8 +100,8 @@ final class MetricCompatibilityIT {
         return expected.stream().filter(line -> !exported.contains(line)).toList();
     }
 
-    private static Stream<String> scrape(int port) throws IOException {
-        return SAMPLE.matcher(get(port))
+    private static Stream<String> scrape(int port, String path) throws IOException {
+        return SAMPLE.matcher(get(port, path))
                 .results()
                 .map(sample -> sample.group(1) + " "
                         + LABEL.matcher(sample.group(2))
@@ -106,9 +111,9 @@ final class MetricCompatibilityIT {
                                 .toList());
     }
 
-    private static String get(int port) throws IOException {
+    private static String get(int port, String path) throws IOException {
         try (InputStream body =
-                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+                URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

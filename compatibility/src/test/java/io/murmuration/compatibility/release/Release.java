@@ -67,9 +67,13 @@ enum Release {
         }
     }
 
+    Path recording(String file) {
+        return Path.of("src/test/released-api", version(), file);
+    }
+
     /** The lines of a file in {@code src/test/released-api/VERSION}, without comments and blank lines. */
     List<String> recorded(String file) throws IOException {
-        return Files.readAllLines(Path.of("src/test/released-api", version(), file)).stream()
+        return Files.readAllLines(recording(file)).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();
     }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,13 +39,21 @@ final class RouteCompatibilityIT {
     private static final String BANK_UP = BANK + " up --nodes 1 --dir bank --http-port {bank}"
             + " --management-port {management} --remoting-port {remoting}";
 
-    private static final List<String> PROGRAMS = List.of(
+    private static final List<String> PROGRAMS_OF_0_2_0 = List.of(
             BANK_UP + " --page-port {page}",
             BANK + " node --id n1 --shards 2 --dir sharded --http-port {sharded-bank} --management-port {unused}"
                     + " --member n1=127.0.0.1:{n1} --member n2=127.0.0.1:{n2} --member n3=127.0.0.1:{n3}",
             INVENTORY + " warehouse {warehouse}",
-            INVENTORY + " node -Dinventory.webhook=http://127.0.0.1:{warehouse}" + nodeOptions("inventory"),
-            "com.example.inventory.Main" + nodeOptions("starter"));
+            INVENTORY + " node -Dinventory.webhook=http://127.0.0.1:{warehouse}"
+                    + nodeOptions("inventory", "inventory"),
+            "com.example.inventory.Main" + nodeOptions("starter", "inventory"));
+
+    private static final List<String> PROGRAMS = Stream.concat(
+                    PROGRAMS_OF_0_2_0.stream(),
+                    Stream.of(
+                            "io.murmuration.examples.locks.Main" + nodeOptions("locks", "murmuration"),
+                            "io.murmuration.examples.wallets.Main node" + nodeOptions("wallets", "murmuration")))
+            .toList();
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -75,8 +84,13 @@ final class RouteCompatibilityIT {
         // "bank up" leaves the jar that holds the testkit off its nodes' class path.
         Path copy = Files.copy(release.jar(), directory.resolve("copy.jar"));
         String classPath = release.classPath() + File.pathSeparator + copy;
+        List<String> programs = switch (release) {
+            case V0_1_0 -> List.of(BANK_UP);
+            case V0_2_0 -> PROGRAMS_OF_0_2_0;
+            default -> PROGRAMS;
+        };
 
-        try (ServerProcess servers = start(classPath, release == Release.V0_1_0 ? List.of(BANK_UP) : PROGRAMS)) {
+        try (ServerProcess servers = start(classPath, programs)) {
             assertServes(servers, release.recorded("routes.txt"));
         }
     }
@@ -139,10 +153,11 @@ final class RouteCompatibilityIT {
         return new ServerProcess(classPath, directory, MainMethods.class, arguments);
     }
 
-    private static String nodeOptions(String name) {
+    private static String nodeOptions(String name, String prefix) {
         return (" --node n1 --members n1 --addresses n1=127.0.0.1:{NAME-remoting} --data-dir NAME"
                         + " -Dmurmuration.bootstrap.management=off"
-                        + " -Dinventory.http.host=127.0.0.1 -Dinventory.http.port={NAME}")
+                        + " -DPREFIX.http.host=127.0.0.1 -DPREFIX.http.port={NAME}")
+                .replace("PREFIX", prefix)
                 .replace("NAME", name);
     }
 

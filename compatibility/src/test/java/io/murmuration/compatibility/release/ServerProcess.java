@@ -45,8 +45,11 @@ final class ServerProcess implements AutoCloseable {
         List<String> words = Stream.of(arguments).map(String::valueOf).toList();
         try (ServerProcess program = new ServerProcess(classPath, directory, main, words)) {
             boolean succeeded = program.process.waitFor(8, TimeUnit.MINUTES) && program.process.exitValue() == 0;
+            List<String> output = Files.readAllLines(program.log);
+            output.forEach(System.out::println);
+            String end = String.join("\n", output.subList(Math.max(0, output.size() - 30), output.size()));
             assertThat(succeeded)
-                    .withFailMessage("%s failed:%n%s", main, Files.readString(program.log))
+                    .withFailMessage("%s failed. Its output ends with:%n%s", main, end)
                     .isTrue();
         }
     }
