@@ -270,7 +270,8 @@ final class ServicesUpgradeIT {
     /** A node could otherwise hide what it cannot read, by fetching a snapshot from its peers. */
     private static void requireNothingUnreadable(JvmNode node) {
         assertThat(node.printed())
-                .doesNotContain("cannot be used", "has no state", "cannot read", "was dropped", "diverge");
+                .doesNotContain("cannot be used", "has no state", "cannot read", "was dropped", "diverge")
+                .doesNotContain("durable.mark", "lost its end", "gives other results", "replay check");
     }
 
     private void awaitAllReplicas(JvmNode node, String inStatus) {
