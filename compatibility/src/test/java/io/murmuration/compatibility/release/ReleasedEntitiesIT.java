@@ -145,6 +145,12 @@ final class ReleasedEntitiesIT {
         assertThat(recorded.calls()).map(CardsRecording.Call::header).contains("bare-first-0", "\"quoted-first-0\"");
         for (CardsRecording.Call call : recorded.calls()) {
             assertThat(CardsRecording.call(server, call.header(), call.body())).isEqualTo(call);
+            if (!call.header().contains("escaped")) {
+                String header = call.header();
+                String respelled = header.startsWith("\"") ? header.replace("\"", "") : '"' + header + '"';
+                CardsRecording.Call retry = CardsRecording.call(server, respelled, call.body());
+                assertThat(retry.outcome()).as(respelled).isEqualTo(call.outcome());
+            }
             assertThat(CardsRecording.call(server, call.header(), call.body().replace("call", "other"))
                             .outcome())
                     .contains("key-reused");
