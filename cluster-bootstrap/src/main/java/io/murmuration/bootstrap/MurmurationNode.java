@@ -21,11 +21,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.SpawnProtocol;
 import org.jspecify.annotations.Nullable;
@@ -55,18 +55,19 @@ public final class MurmurationNode implements AutoCloseable {
     static final String SYSTEM = "murmuration";
 
     private static final Logger LOG = LoggerFactory.getLogger(MurmurationNode.class);
-    /** How long to wait for a node that could not start to release its ports and its data directory. */
-    private static final long ABANDON_SECONDS = 10;
 
     private final ActorSystem<SpawnProtocol.Command> system;
     /** Null if a failure ends the JVM. */
     private final @Nullable Consumer<String> onFailure;
+
+    private final StopDeadline deadline;
 
     private volatile boolean stopping;
 
     private MurmurationNode(ActorSystem<SpawnProtocol.Command> system, @Nullable Consumer<String> onFailure) {
         this.system = system;
         this.onFailure = onFailure;
+        this.deadline = new StopDeadline((ExtendedActorSystem) system.classicSystem());
     }
 
     /**
@@ -245,13 +246,18 @@ public final class MurmurationNode implements AutoCloseable {
      * Shuts the node down gracefully, as SIGTERM does: stops the groups, finishes the writes in flight and leaves the
      * cluster. The JVM keeps running.
      *
-     * @return a stage that completes when the ActorSystem has terminated
+     * <p>With the default timeouts of {@code pekko.coordinated-shutdown}, this takes at most 30 s. When they expire,
+     * the node closes its connections without waiting for its peers, and leaves blocked application code behind. A new
+     * node in this JVM can then take the same ports and data directory, unless a write to the disk still hangs.
+     *
+     * @return a stage that completes when the ActorSystem has terminated, or fails with a {@link TimeoutException} if
+     *     one of its termination callbacks blocks
      */
     public CompletionStage<Done> stop() {
         stopping = true;
-        return CoordinatedShutdown.get(system)
-                .runAll(CoordinatedShutdown.actorSystemTerminateReason())
-                .thenCompose(done -> system.getWhenTerminated());
+        CompletionStage<Done> released = deadline.begin();
+        var unused = CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.actorSystemTerminateReason());
+        return released;
     }
 
     /**
@@ -333,14 +339,12 @@ public final class MurmurationNode implements AutoCloseable {
 
     /** Terminates the ActorSystem and waits for it, so that a retry finds the ports and the data directory free. */
     private void abandon() {
-        stopping = true;
-        system.terminate();
         try {
-            Done done = system.getWhenTerminated().toCompletableFuture().get(ABANDON_SECONDS, TimeUnit.SECONDS);
+            Done done = stop().toCompletableFuture().get();
             LOG.debug("The ActorSystem terminated after a failed start ({}).", done);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException e) {
             LOG.warn("The ActorSystem did not terminate after a failed start ({}).", e.toString());
         }
     }

@@ -91,6 +91,10 @@ final class LocalNodes implements AutoCloseable {
         return system;
     }
 
+    int remotingPort(String name) {
+        return ports.get(name.equals("n1") ? 0 : 1);
+    }
+
     int managementPort() {
         return ports.get(2);
     }
