@@ -21,6 +21,7 @@ final class TransferCoordinator {
     private final LongFunction<Collection<VoterStatus>> voters;
     private final Lease lease;
     private final PriorityTransfer preference;
+    private final AppliedLag lag;
     /** The chosen successor, from the time when Log or the successor itself is told. */
     private @Nullable Peer successor;
     /** Whether {@code CampaignNow} is being sent to the successor. */
@@ -47,6 +48,7 @@ final class TransferCoordinator {
         this.voters = voters;
         this.lease = lease;
         this.preference = new PriorityTransfer(state, now);
+        this.lag = new AppliedLag(state, now);
         this.checkAt = now;
         this.earlyUntil = now + state.timeout / 2;
     }
@@ -57,6 +59,7 @@ final class TransferCoordinator {
             return;
         }
         checkAt = now + state.timeout / 20;
+        lag.sample(now);
         if (early != null) {
             wanted(early, now);
         }
@@ -112,7 +115,7 @@ final class TransferCoordinator {
         }
         Collection<VoterStatus> heard = voters.apply(now);
         Optional<Peer> chosen = to == null
-                ? SuccessorRule.furthest(heard)
+                ? best(heard)
                 : SuccessorRule.furthest(heard.stream()
                         .filter(status -> status.peer().node().equals(to))
                         .toList());
@@ -138,9 +141,12 @@ final class TransferCoordinator {
                         + " voter.";
     }
 
+    private Optional<Peer> best(Collection<VoterStatus> heard) {
+        return SuccessorRule.furthest(lag.caughtUp(heard)).or(() -> SuccessorRule.furthest(heard));
+    }
+
     private void leave(Collection<VoterStatus> heard, long now) {
-        SuccessorRule.furthest(heard)
-                .ifPresentOrElse(best -> choose(best, now), () -> state.emit(new Effect.Relieved()));
+        best(heard).ifPresentOrElse(best -> choose(best, now), () -> state.emit(new Effect.Relieved()));
     }
 
     /** If Log, its disk or replication is stalled, tells a successor to campaign without catching up. */
@@ -175,7 +181,7 @@ final class TransferCoordinator {
     /** Starts a regular transfer if the fold is stalled or a voter has a higher priority. */
     private void transferAfterCatchUp(Collection<VoterStatus> heard, long now) {
         boolean hangs = state.stalls.machineHangs(now);
-        Peer higherPriority = preference.now(heard, now).orElse(null);
+        Peer higherPriority = preference.now(lag.caughtUp(heard), now).orElse(null);
         if (state.cooldown.lasts(now)) {
             return;
         }

@@ -404,6 +404,26 @@ final class TransferCoordinatorTest {
     }
 
     @Test
+    void higherPriorityVoterTakesOverOnlyAfterItsReplay() {
+        beats.pass(T.multipliedBy(30), well(), N2_WELL, new Says(N3, END, 2, true, 7));
+        assertThat(beats.only(Effect.HandOver.class)).isEmpty();
+
+        beats.pass(T.multipliedBy(3), well(), N2_WELL, new Says(N3, END, 9, true, 7));
+        assertThat(beats.only(Effect.HandOver.class)).containsExactly(says(new Chosen(N3)));
+    }
+
+    @Test
+    void voterThatIsStillReplayingIsTheLastChoiceOfASuccessor() {
+        Says replaying = new Says(N2, END, 2, true, 0);
+        beats.pass(T.multipliedBy(3), well(), replaying, new Says(N3, END, 9, true, 0));
+        assertThat(step(new Wanted(null))).containsExactly(says(new Chosen(N3)));
+
+        step(new GivenUp());
+        beats.pass(T.multipliedBy(2), well(), replaying);
+        assertThat(step(new Wanted(null))).containsExactly(says(new Chosen(N2)));
+    }
+
+    @Test
     void unhealthyReplyRestartsTheWaitBeforeAPriorityTransfer() {
         Says level = new Says(N2, END, 9, true, 7);
         Says ill = new Says(N2, END, 9, false, 7);

@@ -100,4 +100,19 @@ final class LeadershipMutants {
                                 "return false;")
                         .caughtByUnitTest(SUCCESSIONS + "automaticTransfersAreAtLeastTenElectionTimeoutsApart"));
     }
+
+    static List<Mutant> successors() {
+        String file = "core/election/TransferCoordinator.java";
+        String test = "io.murmuration.core.election.TransferCoordinatorTest#";
+        return List.of(
+                Mutant.of(
+                                "priority transfer during a replay",
+                                "thesis 3.10",
+                                "callers wait for the new leader's replay")
+                        .patch(file, "preference.now(lag.caughtUp(heard)", "preference.now(heard")
+                        .caughtByUnitTest(test + "higherPriorityVoterTakesOverOnlyAfterItsReplay"),
+                Mutant.of("successor chosen during a replay", "thesis 3.10", "callers wait for the new leader's replay")
+                        .patch(file, "furthest(lag.caughtUp(heard))", "furthest(heard)")
+                        .caughtByUnitTest(test + "voterThatIsStillReplayingIsTheLastChoiceOfASuccessor"));
+    }
 }

@@ -23,6 +23,7 @@ final class Mutants {
         all.addAll(MembersMutants.joining());
         all.addAll(LeadershipMutants.leases());
         all.addAll(LeadershipMutants.handingOver());
+        all.addAll(LeadershipMutants.successors());
         all.addAll(StallMutants.resigning());
         all.addAll(StallMutants.leading());
         all.addAll(StallMutants.leases());
