@@ -2,6 +2,7 @@ package io.murmuration.tool.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.tool.admin.NodeReport.ReplicaReport;
 import io.murmuration.tool.admin.StopRule.Blocker;
 import io.murmuration.tool.admin.StopRule.Reason;
 import io.murmuration.tool.admin.StopRule.Survey;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -52,13 +54,17 @@ public final class OkToStopCommand extends RemoteCommand {
     /** The time at which each group that is electing was first seen so. */
     private final Map<String, Duration> electingSince = new HashMap<>();
 
-    private @Nullable Duration electionTime;
+    private @Nullable Duration electionTimeout;
 
     /** Has either a report or a failure. */
     private record Answer(
             NodeClient client,
             @Nullable NodeReport report,
-            @Nullable CommandException failure) {}
+            @Nullable CommandException failure) {
+        Stream<ReplicaReport> replicas() {
+            return report == null ? Stream.empty() : report.replicas().stream();
+        }
+    }
 
     @Override
     protected Duration defaultTimeout() {
@@ -73,7 +79,16 @@ public final class OkToStopCommand extends RemoteCommand {
         while (true) {
             try {
                 List<Answer> answers = askAll();
-                List<Blocker> blockers = judge(answers);
+                List<Blocker> blockers = judge(answers, Map.of());
+                // A count of entries does not tell how long a voter needs for them, so it has to show that.
+                Map<String, Long> committed = committed(answers);
+                List<Blocker> lagging = blockers.isEmpty() ? judge(answers, committed) : List.of();
+                if (!lagging.isEmpty()) {
+                    pause(electionTimeout(
+                            answers, Objects.requireNonNull(lagging.get(0).group())));
+                    answers = askAll();
+                    blockers = judge(answers, committed);
+                }
                 // Only time tells an election from a lost quorum, so that is awaited even without --wait.
                 boolean retry = wait || blockers.stream().allMatch(blocker -> blocker.reason() == Reason.ELECTING);
                 if (blockers.isEmpty() || !retry || isLate()) {
@@ -169,13 +184,34 @@ public final class OkToStopCommand extends RemoteCommand {
                 .toList();
     }
 
-    private List<Blocker> judge(List<Answer> answers) {
+    /** The highest commit index of each group, by its id. */
+    private static Map<String, Long> committed(List<Answer> answers) {
+        return answers.stream()
+                .flatMap(Answer::replicas)
+                .collect(Collectors.toMap(ReplicaReport::id, ReplicaReport::commit, Math::max));
+    }
+
+    private Duration electionTimeout(List<Answer> answers, String group) {
+        if (electionTimeout == null) {
+            Answer member = answers.stream()
+                    .filter(answer -> answer.replicas()
+                            .anyMatch(replica -> replica.group().equals(group)))
+                    .findFirst()
+                    .orElseThrow();
+            ObjectNode view = member.client().get("groups/" + group + "/view", statusTimeout());
+            electionTimeout =
+                    Duration.ofMillis(view.path("electionTimeoutMillis").asLong(1_000));
+        }
+        return electionTimeout;
+    }
+
+    private List<Blocker> judge(List<Answer> answers, Map<String, Long> mustHaveApplied) {
         List<CommandException> failures = failures(answers);
         int closed = (int) failures.stream().filter(NodeClient::couldNotConnect).count();
         List<NodeReport> reports = answers.stream()
                 .flatMap(answer -> Stream.ofNullable(answer.report()))
                 .toList();
-        Survey survey = new Survey(reports, closed, failures.size() - closed);
+        Survey survey = new Survey(reports, closed, failures.size() - closed, mustHaveApplied);
         if (!survey.names().contains(node)) {
             // A node that has just started names no members yet.
             boolean complete = failures.isEmpty();
@@ -190,21 +226,19 @@ public final class OkToStopCommand extends RemoteCommand {
                 .filter(blocker -> blocker.reason() == Reason.ELECTING)
                 .flatMap(blocker -> Stream.ofNullable(blocker.group()))
                 .collect(Collectors.toSet());
-        return StopRule.blockers(node, survey, leaderless(electing, clientOfNode(answers)));
+        return StopRule.blockers(node, survey, leaderless(electing, answers));
     }
 
     /** Those of the groups that have been electing in every round, for longer than an election takes. */
-    private Set<String> leaderless(Set<String> electing, @Nullable NodeClient own) {
+    private Set<String> leaderless(Set<String> electing, List<Answer> answers) {
         Duration now = elapsed();
         electingSince.keySet().retainAll(electing);
         electing.forEach(group -> electingSince.putIfAbsent(group, now));
-        if (electing.isEmpty() || own == null) {
+        if (electing.isEmpty()) {
             return Set.of();
         }
-        if (electionTime == null) {
-            ObjectNode view = own.get("groups/" + electing.iterator().next() + "/view", statusTimeout());
-            electionTime = Duration.ofMillis(view.path("electionTimeoutMillis").asLong(1_000) * ELECTION_TIMEOUTS);
-        }
+        Duration electionTime =
+                electionTimeout(answers, electing.iterator().next()).multipliedBy(ELECTION_TIMEOUTS);
         Duration latest = now.minus(electionTime);
         return electingSince.entrySet().stream()
                 .filter(since -> since.getValue().compareTo(latest) <= 0)

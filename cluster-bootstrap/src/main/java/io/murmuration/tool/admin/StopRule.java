@@ -27,8 +27,9 @@ final class StopRule {
      * @param reports those of the nodes that answered
      * @param closed the number of URLs at which nothing listens
      * @param unclear the number of URLs that failed otherwise, as by a timeout, and so may have a running node
+     * @param mustHaveApplied by group id, the index that a voter must have applied to count
      */
-    record Survey(List<NodeReport> reports, int closed, int unclear) {
+    record Survey(List<NodeReport> reports, int closed, int unclear, Map<String, Long> mustHaveApplied) {
         /** The nodes that answered, and the members of their groups. */
         Set<String> names() {
             Set<String> names = new TreeSet<>();
@@ -259,6 +260,7 @@ final class StopRule {
                 return "has a replica that is moving";
             }
             boolean behind = replica.troubled()
+                    || replica.applied() < survey.mustHaveApplied().getOrDefault(replica.id(), 0L)
                     || replica.behind().contains(voter)
                     || leading.behind().contains(voter);
             return behind ? "is stalled or not caught up" : null;

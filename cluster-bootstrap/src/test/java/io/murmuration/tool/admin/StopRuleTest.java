@@ -24,6 +24,7 @@ final class StopRuleTest {
 
     private final Set<String> expired = new HashSet<>();
     private final Set<String> leaderless = new HashSet<>();
+    private Map<String, Long> mustHaveApplied = Map.of();
     private int closed;
     private int unclear;
 
@@ -32,6 +33,18 @@ final class StopRuleTest {
         group("g", "n1", "n2", "n3");
 
         assertThat(List.of("n1", "n2", "n3")).allMatch(node -> reasons(node).isEmpty());
+    }
+
+    @Test
+    void aVoterCountsOnlyOnceItHasAppliedWhatWasCommittedEarlier() {
+        group("g", "n1", "n2", "n3");
+        mustHaveApplied = Map.of("id", 600L);
+        replica("n1").put("commit", 700).put("applied", 700);
+        replica("n2").put("applied", 600);
+        replica("n3").put("applied", 599);
+
+        assertThat(reasons("n2")).containsExactly("g NO_MAJORITY");
+        assertThat(reasons("n3")).isEmpty();
     }
 
     @Test
@@ -281,7 +294,7 @@ final class StopRuleTest {
                     return NodeReport.of(json, json);
                 })
                 .toList();
-        return StopRule.blockers(node, new Survey(reports, closed, unclear), leaderless);
+        return StopRule.blockers(node, new Survey(reports, closed, unclear, mustHaveApplied), leaderless);
     }
 
     private List<String> reasons(String node) {
