@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,6 +56,9 @@ final class QueryTracker {
     private long retries;
     /** Until when each node is skipped. Bounded by the list of nodes. */
     private final Map<String, Long> avoided = new HashMap<>();
+
+    /** Those of them that were overloaded. They are alive, so a key lookup waits for them rather than miss a key. */
+    private final Set<String> overloaded = new HashSet<>();
 
     private long bytes;
 
@@ -136,6 +140,7 @@ final class QueryTracker {
     void nodes(List<String> now) {
         nodes = List.copyOf(now);
         avoided.keySet().removeIf(node -> !isTarget(node));
+        overloaded.retainAll(nodes);
     }
 
     /** Sets the node to try first. Queries that wait for another node, which may have left long ago, go to it too. */
@@ -215,7 +220,7 @@ final class QueryTracker {
                 return node;
             }
         }
-        return null;
+        return nodes.stream().filter(overloaded::contains).findFirst().orElse(null);
     }
 
     private String inTurn() {
@@ -232,11 +237,12 @@ final class QueryTracker {
         if (!Deadline.due(until, now)) {
             return false;
         }
-        avoid(node, now);
+        avoided.put(node, now + AVOIDED_FOR * settings.tNanos());
         return true;
     }
 
     private void avoid(String node, long now) {
+        overloaded.remove(node);
         if (isTarget(node)) {
             avoided.put(node, now + AVOIDED_FOR * settings.tNanos());
         }
@@ -250,6 +256,7 @@ final class QueryTracker {
             return;
         }
         avoided.remove(from);
+        overloaded.remove(from);
         lastAnswered = from;
         Asked asked = open.get(answer.id());
         if (asked == null) {
@@ -287,6 +294,9 @@ final class QueryTracker {
             pollRate.refused(now);
         }
         avoid(from, now);
+        if (refused.refusal() == ClientRpc.Refusal.OVERLOADED) {
+            overloaded.add(from);
+        }
         asked.refused = refused;
         asked.refusals++;
         asked.waiting = false;

@@ -8,6 +8,7 @@ import io.murmuration.core.model.ClientRpc.QueryRefused;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.KeyedCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -119,6 +120,24 @@ class QueryTrackerTest {
                 effects.stream().filter(Effect.QueryAnswer.class::isInstance).toList();
         effects.clear();
         return answers;
+    }
+
+    @Test
+    void aKeyLookupThatOlderMembersDeclineWaitsForAnOverloadedOneUntilItFallsSilent() {
+        joined();
+        Encoded lookup = new KeyedCommand("key", 1, QUERY).wrapped();
+        effects.addAll(client.query(new Request(1, now, now + LONG.toNanos()), lookup, now));
+        Effect.SendQuery busy = one();
+        refuse(busy, Refusal.OVERLOADED);
+        for (int older = 0; older < 2; older++) {
+            Effect.SendQuery to = one();
+            effects.addAll(client.received(
+                    to.node(), new ClientRpc.Answer(to.rpc().gatewayId(), 1, 0, new Reply.Declined("Unknown.")), now));
+        }
+
+        assertThat(one().node()).isEqualTo(busy.node());
+        pass(T.multipliedBy(9));
+        assertThat(answers()).hasSize(1);
     }
 
     @Test
