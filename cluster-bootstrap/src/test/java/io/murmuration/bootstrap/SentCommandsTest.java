@@ -17,6 +17,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.Fold;
 import io.murmuration.machine.Query;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
@@ -252,6 +253,32 @@ final class SentCommandsTest {
     void theKitDeliversIntoABacklogThatIsFullForCallers(Layout layout) {
         assertThat(inKit(layout, boxes().limitingEffects(10, 1 << 20), new Forward("a", 1), new Send("a", "b", 1)))
                 .isEqualTo(new Box(0, 2));
+    }
+
+    record Spread(String box, int copies) implements Command<Void> {}
+
+    @Test
+    void aGroupDrainsMoreThanItsCeilingIfEachFoldSendsOneCommandBesideOtherEffects() {
+        Fold<Box, Spread, Void> fold = (box, spread, meta) -> {
+            Applied<Box, Void> result = Applied.of(new Box(0, box.received() + 1));
+            for (int copy = 0; copy < spread.copies(); copy++) {
+                result = result.emit(
+                        meta.index() + "/" + copy, spread.copies() > 1 ? new Spread("a", 1) : new Spread("b", 0));
+            }
+            return result.emit("mail" + meta.index(), new Lookup(0));
+        };
+        var machine = Entities.startingFrom(new Box(0, 0), Spread.class, Spread::box)
+                .on(Spread.class, fold)
+                .answering(Show.class, Show::box, (box, show) -> box)
+                .emitting(Spread.class)
+                .emitting(Lookup.class)
+                .limitingEffects(1, 1 << 20);
+        client = node.start(Group.of("spread", machine.build())
+                .handling(Lookup.class, (mail, delivery) -> CompletableFuture.completedFuture(null)));
+
+        ask(new Spread("a", 1_010));
+
+        awaitBoxes(0, 1_010);
     }
 
     @Test

@@ -496,7 +496,8 @@ public final class AppliedState<S> {
     private Folded<S> admitted(ManagedState.Effect effect, Folded<S> result) {
         sent.requireDeliverable(result.actions(), codec);
         String why = enforcesBacklog
-                ? managed.whyFullForOwn(result.actions(), machine.options().backlog())
+                ? managed.whyFullForOwn(
+                        result.actions(), machine.options().backlog(), value -> sent.includes(value, codec))
                 : null;
         if (why != null && sent.includes(effect.value(), codec)) {
             throw new BacklogFull(why);

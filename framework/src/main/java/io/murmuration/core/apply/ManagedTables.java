@@ -13,8 +13,10 @@ import io.murmuration.machine.Meta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The mutable form of {@link ManagedState}, and the actions of folds on it. Not thread-safe. */
@@ -76,14 +78,15 @@ public final class ManagedTables {
 
     /**
      * Like {@link #whyFull}, for a command that this group has sent to itself. Only the hard ceiling applies, and only
-     * if the fold emits more than the one effect that it removes.
+     * if the fold sends more than the one command that it removes. Otherwise no delivery could lower the backlog.
      */
     @Nullable
-    String whyFullForOwn(List<Prepared> actions, MachineOptions.Backlog limit) {
+    String whyFullForOwn(List<Prepared> actions, MachineOptions.Backlog limit, Predicate<Encoded> isSent) {
         String why = whyFull(actions, key -> effects.whyFullForRelayed(key, limit, Long.MAX_VALUE));
         return why != null
                         && actions.stream()
-                                        .filter(each -> each.action() instanceof Action.Emit)
+                                        .filter(each -> each.action() instanceof Action.Emit
+                                                && isSent.test(Objects.requireNonNull(each.value())))
                                         .count()
                                 > 1
                 ? why
