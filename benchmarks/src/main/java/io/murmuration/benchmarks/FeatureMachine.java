@@ -3,16 +3,21 @@ package io.murmuration.benchmarks;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
-/** A counter of applied commands, which can also schedule and cancel timers. */
+/** A counter of applied commands, which can also schedule and cancel timers, and a table of such counters. */
 final class FeatureMachine {
     static final int DAY_MILLIS = 86_400_000;
+    private static final int CARTS = 1_000;
 
     private FeatureMachine() {}
 
@@ -34,6 +39,36 @@ final class FeatureMachine {
 
     /** A timer's command, with its due time on the leader's wall clock. */
     record Expire(long dueMillis) implements Change {}
+
+    record Cart(long total, String owner, Map<String, Long> items) {}
+
+    record Fill(String cart) implements Command<Long> {}
+
+    /** Entities that hold a map of four entries. */
+    static StateMachine<Entities<Cart>> carts() {
+        return Entities.startingFrom(new Cart(0, "", Map.of()), Fill.class, Fill::cart)
+                .on(Fill.class, (cart, fill, meta) -> {
+                    long total = cart.total() + 1;
+                    return Applied.of(
+                            new Cart(total, fill.cart(), Map.of("a", total, "b", 2L, "c", 3L, "d", 4L)), total);
+                })
+                .build();
+    }
+
+    /** The number of applied commands, in the counter or in the carts. */
+    static long count(Object state) {
+        if (!(state instanceof Entities<?> carts)) {
+            return (Long) state;
+        }
+        return IntStream.range(0, CARTS)
+                .mapToLong(id ->
+                        carts.find(key(id)).map(cart -> ((Cart) cart).total()).orElse(0L))
+                .sum();
+    }
+
+    static Fill randomFill() {
+        return new Fill(key(ThreadLocalRandom.current().nextInt(CARTS)));
+    }
 
     static StateMachine.Builder<Long> builder() {
         return StateMachine.startingFrom(0L)

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.murmuration.Group;
+import io.murmuration.GroupSettings;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.benchmarks.FeatureMachine.Add;
@@ -40,7 +41,7 @@ final class FeatureNode {
     private static final Add ADD = new Add(1, new byte[64]);
     private static final int DAY = FeatureMachine.DAY_MILLIS;
 
-    private final Map<String, Replica<Long>> groups = new HashMap<>();
+    private final Map<String, Replica<?>> groups = new HashMap<>();
     private final MeterRegistry meters = new SimpleMeterRegistry();
     private volatile Recorder lateness = new Recorder();
 
@@ -63,6 +64,11 @@ final class FeatureNode {
                         .retainingKeys(MachineOptions.Retention.DEFAULT.time(), keyBytes)
                         .covering(Change.class));
         machines.forEach((name, machine) -> groups.put(name, node.start(Group.of(name, machine))));
+        groups.put("carts", node.start(Group.of("carts", FeatureMachine.carts())));
+        if (GroupSettings.from(node.system().settings().config()).featureLevelMax() == FeatureCluster.UNCHECKED_LEVEL) {
+            groups.put("plain-unchecked", node.start(Group.of("plain-unchecked", plain)));
+            groups.put("carts-unchecked", node.start(Group.of("carts-unchecked", FeatureMachine.carts())));
+        }
         Murmuration.get(node.system()).metrics().bindTo(meters);
     }
 
@@ -75,18 +81,20 @@ final class FeatureNode {
     }
 
     private CompletionStage<?> answer(String[] words) {
-        Replica<Long> group = Objects.requireNonNull(groups.get(words[1]));
+        Replica<?> group = Objects.requireNonNull(groups.get(words[1]));
         int[] n = Arrays.stream(words).skip(2).mapToInt(Integer::parseInt).toArray();
         return switch (words[0]) {
             case "lead" -> lead(group);
-            case "count" -> group.read(count -> count);
+            case "count" -> group.read(FeatureMachine::count);
             case "snapshot" -> group.status().thenApply(status -> status.snapshot());
+            case "level" -> group.status().thenApply(status -> status.featureLevel());
             case "pending" -> completedFuture(pending(group));
-            case "heap" -> group.read(count -> count).thenApplyAsync(caughtUp -> liveHeap());
+            case "heap" -> group.read(FeatureMachine::count).thenApplyAsync(caughtUp -> liveHeap());
             case "schedule" -> group.ask(new ScheduleMany(n[0], n[1], n[2], n[3]));
             case "cancel" -> group.ask(new CancelMany(n[0], n[1]));
             case "probe" -> group.ask("probe", ADD);
             case "add" -> closedLoop(n, () -> group.ask(ADD));
+            case "fill" -> closedLoop(n, () -> group.ask(FeatureMachine.randomFill()));
             case "add-keyed" -> closedLoop(n, () -> group.ask(newKey(), ADD));
             case "change-timers" -> closedLoop(n, () -> group.ask(timerChange(n[2])));
             case "add-at-rate" ->
@@ -98,8 +106,8 @@ final class FeatureNode {
         };
     }
 
-    private static CompletionStage<Long> lead(Replica<Long> group) {
-        return group.read(count -> count)
+    private static CompletionStage<Long> lead(Replica<?> group) {
+        return group.read(FeatureMachine::count)
                 .thenCompose(elected -> group.status())
                 .thenCompose(status -> status.node().equals(status.leader())
                         ? completedFuture(0L)
@@ -109,7 +117,7 @@ final class FeatureNode {
     }
 
     /** A group without timers has no gauge. */
-    private long pending(Replica<Long> group) {
+    private long pending(Replica<?> group) {
         Gauge gauge = meters.find("murmuration.pending.timers")
                 .tag("group", group.group())
                 .gauge();
