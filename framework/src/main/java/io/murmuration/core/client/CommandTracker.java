@@ -194,7 +194,6 @@ final class CommandTracker {
             return;
         }
         search.answeredBy(from);
-        usedAt = now;
         // Keep backoffUntil: a leader that is busy replying must not immediately get back the commands that it has just
         // refused as overloaded.
         overloads = 0;
@@ -209,6 +208,10 @@ final class CommandTracker {
 
     private void settle(PendingCommand command, Outcome outcome, long now, List<Effect> out) {
         inFlight.answered(command, now);
+        // The session is idle from when the command was logged, which can be long before its outcome arrives.
+        if (command.session == session && command.firstSentAt - usedAt > 0) {
+            usedAt = command.firstSentAt;
+        }
         if (outcome.reply() instanceof Reply.SessionUnknown) {
             refusedWithItsSession(command, now, out);
             return;

@@ -45,6 +45,20 @@ class RenewalTest {
     }
 
     @Test
+    void countsThePauseFromWhenACommandWasSentNotFromItsLateOutcome() {
+        driver.pass(Driver.T);
+        driver.ask(LONG);
+        Propose slow = driver.sent(Propose.class);
+        driver.pass(PAUSE);
+        driver.outcome("n2", slow, 2);
+        driver.take();
+
+        driver.ask(LONG);
+
+        assertThat(driver.sent(Open.class).gatewayId()).isEqualTo(slow.gatewayId());
+    }
+
+    @Test
     void losesNoCommandToASessionThatExpiredMeanwhile() {
         driver.pass(PAUSE);
         long number = driver.ask(LONG);
