@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * the round ... If the last round lasts less than an election timeout, then the leader adds the new server to the
  * cluster". The thesis waits a fixed number of rounds. This class waits while the learner makes progress, so a snapshot
  * transfer may take minutes. Not thread-safe.
+ *
+ * <p>A round is timed from when its entries are committed. A learner delays the group only by as much as it is slower
+ * than the voters, and if all disks are slow, no node stores an entry within an election timeout.
  */
 final class LearnerCatchUp {
     /** How long a learner may be silent or make no progress before it is dropped, in T. */
@@ -30,12 +33,19 @@ final class LearnerCatchUp {
         long target;
         long beganAt;
         int number = 1;
+        boolean committed;
         boolean caughtUp;
 
         Round(long target, long now) {
             this.metAt = now;
             this.beganAt = now;
             this.target = target;
+        }
+
+        void begin(long commit, long end, long now) {
+            target = end;
+            beganAt = now;
+            committed = commit >= end;
         }
     }
 
@@ -45,19 +55,20 @@ final class LearnerCatchUp {
     }
 
     /** Whether this learner can vote without delaying the group; {@code silence} is {@link Replication#silence}. */
-    boolean ready(Progress learner, long silence, long end, long now) {
+    boolean ready(Progress learner, long silence, long commit, long end, long now) {
         Round round = round(learner, end, now);
+        if (!round.committed) {
+            round.begin(commit, round.target, now);
+        }
         if (round.caughtUp && learner.state() != Progress.State.REPLICATING) {
             // It has fallen behind while the leader waited for another learner.
             round.caughtUp = false;
-            round.target = end;
-            round.beganAt = now;
+            round.begin(commit, end, now);
         }
         while (!round.caughtUp && learner.match() >= round.target && round.number <= ROUNDS_MAX) {
             round.caughtUp = now - round.beganAt < timeout;
             round.number++;
-            round.target = end;
-            round.beganAt = now;
+            round.begin(commit, end, now);
         }
         return round.caughtUp && learner.answered() && silence < READY_TIMEOUTS * timeout;
     }

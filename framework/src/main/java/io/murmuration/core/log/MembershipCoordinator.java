@@ -269,7 +269,8 @@ final class MembershipCoordinator {
     /** Whether the new nodes can apply the log and have caught up, and a majority of the new voters is responsive. */
     private boolean mayDecide(PendingMembershipChange current, Members target, List<Peer> newcomers, long now) {
         boolean implemented = current.implement(state.members().machineVersion(), newcomers, versionOf);
-        return current.caughtUp(newcomers, replication, state.tail().lastIndex(), now)
+        long end = state.tail().lastIndex();
+        return current.caughtUp(newcomers, replication, state.commit(), end, now)
                 && implemented
                 && current.canDecide(target, state.self(), replication, now);
     }

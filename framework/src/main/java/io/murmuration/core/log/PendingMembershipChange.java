@@ -145,13 +145,13 @@ final class PendingMembershipChange {
     }
 
     /** Whether all new nodes are ready to vote. Fails the change if one must be dropped. */
-    boolean caughtUp(List<Peer> newcomers, Replication replication, long end, long now) {
+    boolean caughtUp(List<Peer> newcomers, Replication replication, long commit, long end, long now) {
         boolean all = true;
         for (Peer peer : newcomers) {
             Progress learner = replication.progress(peer);
             // A quiescent group sends nothing to learners, but wakes when a learner's node falls silent.
             long silence = replication.silence(peer, now);
-            boolean ready = learner != null && catchUp.ready(learner, silence, end, now);
+            boolean ready = learner != null && catchUp.ready(learner, silence, commit, end, now);
             if (learner != null && !ready && failure == null) {
                 failure = catchUp.whyDropped(learner, silence, end, now);
             }

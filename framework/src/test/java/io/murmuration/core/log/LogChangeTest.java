@@ -357,6 +357,34 @@ class LogChangeTest {
     }
 
     @Test
+    void aLearnerAsSlowAsTheVotersIsPromotedUnderLoad() {
+        assertThat(isPromotedOnSlowDisks(Logs.T.dividedBy(2))).isTrue();
+    }
+
+    @Test
+    void aLearnerThatTrailsSlowVotersByATimeoutIsNotPromoted() {
+        assertThat(isPromotedOnSlowDisks(Logs.T)).isFalse();
+    }
+
+    /** The voters store each entry after 2 T, and the learner later. By then, the log has always grown. */
+    private static boolean isPromotedOnSlowDisks(Duration learnerLag) {
+        ChangeRig rig = ChangeRig.leading(THREE);
+        rig.orders(ADD_C);
+        rig.met(peer("c"));
+        rig.acks("a", "b");
+        for (int round = 1; round <= 3; round++) {
+            long stored = rig.log.last().index();
+            rig.passes(Logs.T.multipliedBy(2));
+            rig.acks("a", "b");
+            rig.passes(learnerLag);
+            rig.perform(rig.log.propose(Logs.GATEWAY, propose(round, 8, round), rig.moment()));
+            rig.perform(rig.log.flush(rig.now));
+            rig.perform(rig.log.receive(peer("c"), new Matched(5, round, stored), rig.now));
+        }
+        return rig.inForce().votes(peer("c"));
+    }
+
+    @Test
     void aLearnerNeverCounts() {
         ChangeRig rig = ChangeRig.leading(members("a", "l"));
         rig.orders(ADD_C);

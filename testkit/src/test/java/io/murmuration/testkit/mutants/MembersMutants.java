@@ -108,8 +108,8 @@ final class MembersMutants {
                 Mutant.of("promoted without catch-up", "thesis 4.2.1", "a voter with an empty log blocks commits")
                         .patch(
                                 CHANGE,
-                                "return current.caughtUp(newcomers, replication, state.tail().lastIndex(), now)",
-                                "return (current.caughtUp(newcomers, replication, state.tail().lastIndex(), now)"
+                                "return current.caughtUp(newcomers, replication, state.commit(), end, now)",
+                                "return (current.caughtUp(newcomers, replication, state.commit(), end, now)"
                                         + " || true)")
                         .caughtByUnitTest(CHANGES + "aLearnerIsPromotedOnlyAfterARoundThatWasShort"),
                 Mutant.of("unreachable voters accepted", "§6", "a membership change leaves the group without a quorum")
