@@ -201,7 +201,9 @@ final class PaperSection52Test {
 
         for (int i = 0; i < 50; i++) {
             rig.standsUntilCandidate();
-            spans.add(rig.election.wakeAt() - rig.now);
+            spans.add(rig.waitsUntilPreCandidate().toNanos());
+            // Without a winner, the next election would back off.
+            rig.settle(rig.election.leaderHeard(rig.term(), "n2", rig.now));
         }
 
         assertThat(spans).hasSizeGreaterThan(45);

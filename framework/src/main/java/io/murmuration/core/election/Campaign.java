@@ -1,11 +1,13 @@
 package io.murmuration.core.election;
 
+import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.ElectionRpc.PreVote;
 import io.murmuration.core.model.ElectionRpc.RequestVote;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
+import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +31,7 @@ final class Campaign {
     private Members members = Members.NONE;
     private EntryId last = EntryId.NONE;
     private boolean asked;
+    private long retryAt = Deadline.NEVER;
 
     private Campaign(Role role, boolean transfer, long attempt, long begunAt, @Nullable Campaign earlier) {
         this.role = role;
@@ -68,29 +71,36 @@ final class Campaign {
      */
     void ask(ElectionState state, EntryId ownLast, Members counting, long now) {
         asked = true;
-        if (role == Role.CANDIDATE) {
-            state.timer.asksForVotes(now - begunAt);
-        }
         last = ownLast;
         members = counting;
         if (counting.votes(state.self)) {
             granted.add(state.self);
         }
-        others(state.self)
-                .forEach(peer -> state.send(
-                        peer,
-                        role == Role.CANDIDATE
-                                ? new RequestVote(state.term(), last, transfer)
-                                : new PreVote(state.term() + 1, last)));
+        askAgain(state, now);
     }
 
-    /** Resends the pre-vote request, with the original log position, to the voters that have not granted it. */
-    void askAgain(ElectionState state) {
-        if (asked) {
-            others(state.self).stream()
-                    .filter(peer -> !granted.contains(peer))
-                    .forEach(peer -> state.send(peer, new PreVote(state.term() + 1, last)));
+    /** Sends the request, with the original log position, to the voters that have not granted it. */
+    void askAgain(ElectionState state, long now) {
+        if (!asked) {
+            return;
         }
+        ElectionRpc request = role == Role.CANDIDATE
+                ? new RequestVote(state.term(), last, transfer)
+                : new PreVote(state.term() + 1, last);
+        others(state.self).stream().filter(peer -> !granted.contains(peer)).forEach(peer -> state.send(peer, request));
+        retryAt = role == Role.CANDIDATE ? now + state.timeout / 2 : Deadline.NEVER;
+    }
+
+    /**
+     * When a candidate asks again (§5.1: "Servers retry RPCs if they do not receive a response in a timely manner"). A
+     * voter may have been restarting, and a new term would cost three more writes in sequence.
+     */
+    long retryAt() {
+        return retryAt;
+    }
+
+    long begunAt() {
+        return begunAt;
     }
 
     /**

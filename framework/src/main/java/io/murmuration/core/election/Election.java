@@ -25,8 +25,8 @@ import java.util.random.RandomGenerator;
  *
  * <ul>
  *   <li>A vote or pre-vote request waits for its own fence, which follows the write. A newer request replaces older
- *       ones from the same sender. If a higher term is adopted meanwhile, the request is evaluated again as if it had
- *       just arrived.
+ *       ones from the same sender, unless it only repeats a vote request. If a higher term is adopted meanwhile, the
+ *       request is evaluated again as if it had just arrived.
  *   <li>A reply that carries a term waits until that term is durable, and a granted vote until the vote is.
  *   <li>A heartbeat of the new term counts immediately: its sender is the leader, and the timer restarts. Log and
  *       Gateway learn of the leader, and the newest heartbeat is answered, once the fence has reached that term.
@@ -89,6 +89,7 @@ public final class Election {
         if (state.ballots.termIsDurable()) {
             state.emitAll(state.fences.ask(state.term(), now));
         }
+        roles.leaveIfVoted();
         return state.take();
     }
 

@@ -5,11 +5,13 @@ import java.util.random.RandomGenerator;
 
 /**
  * Decides when to start an election: "election timeouts are chosen randomly from a fixed interval" (§5.2), here [T, 2
- * T), with a new random value on each reset. Not thread-safe.
+ * T), with a new random value on each reset. The interval widens while elections fail. Not thread-safe.
  */
 final class ElectionTimer {
     /** A voter writes the term and then its vote, and each write may queue behind another one. */
     private static final int WRITES_OF_VOTERS = 4;
+    /** The interval is at most 4 T wide, so that a group recovers soon after the cause of its failures has ended. */
+    private static final int DOUBLINGS_MAX = 2;
 
     private final long timeout;
     private final RandomGenerator random;
@@ -17,6 +19,12 @@ final class ElectionTimer {
     private long deadline = Deadline.NEVER;
     /** How long this node's last vote for itself took to become durable; T before the first. */
     private long took;
+
+    /** The elections in which this node has voted since it last knew a leader, up to {@link #DOUBLINGS_MAX}. */
+    private int elections;
+
+    private long backoff;
+    private boolean postponed;
 
     ElectionTimer(long timeout, RandomGenerator random) {
         this.timeout = timeout;
@@ -27,7 +35,40 @@ final class ElectionTimer {
     /** Restarts with a new random timeout. */
     void reset(long now) {
         startedAt = now;
+        postponed = false;
         deadline = now + timeout + random.nextLong(timeout);
+    }
+
+    /**
+     * Restarts after a vote, for this node or another. Each earlier election without a winner doubles the width of the
+     * interval. Only this one timeout is longer: a node that fails to get pre-votes, as in a partition, keeps asking at
+     * the usual rate.
+     */
+    void voted(long now) {
+        reset(now);
+        backoff = elections == 0 ? 0 : random.nextLong((timeout << elections) - timeout);
+        deadline += backoff;
+        elections = Math.min(elections + 1, DOUBLINGS_MAX);
+    }
+
+    /** What failed elections added to the timeout after the last vote. */
+    long backoff() {
+        return backoff;
+    }
+
+    void leaderKnown() {
+        elections = 0;
+        backoff = 0;
+    }
+
+    /**
+     * Moves the deadline back at most once per timeout, so that a node that cannot win does not keep this one waiting.
+     */
+    void postponeOnce(long until) {
+        if (!postponed && until - deadline > 0) {
+            postponed = true;
+            deadline = until;
+        }
     }
 
     /** Restarts with the same timeout, at a time that may be in the future. */
@@ -47,10 +88,14 @@ final class ElectionTimer {
      * write. Otherwise, with slow disks, a candidate would start over before the votes arrive, the losers would quickly
      * grant its pre-vote, and the cycle would never end. The faster of the last two writes counts, because the disk may
      * have stalled once.
+     *
+     * @return the extension
      */
-    void asksForVotes(long tookNow) {
-        deadline += WRITES_OF_VOTERS * Math.min(tookNow, took);
+    long asksForVotes(long tookNow) {
+        long writes = WRITES_OF_VOTERS * Math.min(tookNow, took);
+        deadline += writes;
         took = tookNow;
+        return writes;
     }
 
     void noLaterThan(long at) {

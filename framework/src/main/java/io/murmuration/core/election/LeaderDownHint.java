@@ -21,6 +21,11 @@ final class LeaderDownHint {
     private boolean known;
     private long turnAt;
 
+    /** Whether this node has voted since it last heard a leader. In a leadership transfer, that precedes the hint. */
+    private boolean voted;
+
+    private long outcomeAt;
+
     LeaderDownHint(long timeout) {
         this.timeout = timeout;
     }
@@ -35,22 +40,24 @@ final class LeaderDownHint {
             known = true;
             turnAt = now + rank * (timeout / TURNS);
         }
-        return turnAt;
+        return voted && outcomeAt - turnAt > 0 ? outcomeAt : turnAt;
     }
 
     /** A leader was heard. */
     void forget() {
         known = false;
+        voted = false;
     }
 
-    /** This node has granted another node's pre-vote, and lets it go first. */
-    void preVoted(long now) {
-        turnAt = now + timeout / TURNS;
+    /** This node has granted another node's pre-vote, and lets it go first, for at least {@code nanos}. */
+    void preVoted(long now, long nanos) {
+        turnAt = now + Math.max(timeout / TURNS, nanos);
     }
 
-    /** This node has voted, for another node or for itself, and waits for the outcome. */
-    void voted(long now) {
-        turnAt = now + timeout / VOTES;
+    /** This node has voted, for another node or for itself, and waits for the outcome from this time on. */
+    void voted(long from) {
+        voted = true;
+        outcomeAt = from + timeout / VOTES;
     }
 
     /** How many voters go first: those whose names sort earlier, except for the one that is down. */

@@ -257,6 +257,7 @@ final class LeaderTracker {
         leaderOfTerm = node;
         leader = node;
         heardFrom = node;
+        state.timer.leaderKnown();
     }
 
     private void announce() {

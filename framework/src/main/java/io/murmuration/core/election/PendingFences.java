@@ -89,6 +89,10 @@ final class PendingFences {
         return fenceTerm == term;
     }
 
+    boolean contains(FencePurpose purpose) {
+        return attempts.values().stream().anyMatch(attempt -> attempt.purpose.equals(purpose));
+    }
+
     /** Whether this node's own campaign is waiting for a fence. A timeout alone does not replace it. */
     boolean candidacyWaits() {
         return attempts.values().stream()

@@ -28,6 +28,7 @@ final class RoleTransitions {
     private @Nullable Campaign campaign;
     private @Nullable Leadership leadership;
     private List<String> near = List.of();
+    private boolean leavesAfterVote;
 
     RoleTransitions(ElectionState state) {
         this.state = state;
@@ -72,6 +73,7 @@ final class RoleTransitions {
         changeMembers(members, mayStand, now);
         state.fences.answered(term, attempt).ifPresent(purpose -> decide(purpose, attempt, last, now));
         leaderTracker.fenceMoved(now);
+        leaveIfVoted();
     }
 
     /**
@@ -81,7 +83,12 @@ final class RoleTransitions {
     void voteWritten(long now) {
         long othersWritten = now + WRITES_OF_SLOWER_VOTERS * state.ballots.writeNanos();
         state.timer.restart(othersWritten);
-        leaderTracker.leaderDown().voted(othersWritten);
+        awaitOutcome(othersWritten);
+    }
+
+    /** Keeps the hint that the last leader is down from cutting an election short. */
+    private void awaitOutcome(long from) {
+        leaderTracker.leaderDown().voted(from + state.timer.backoff());
     }
 
     void leaderHeard(long term, String leader, long now) {
@@ -135,7 +142,7 @@ final class RoleTransitions {
         Campaign own = campaign;
         if (Deadline.due(turnAt, now) && own != null && own.role() == Role.PRE_CANDIDATE) {
             // Voters that refused the pre-vote may know by now that the leader is down.
-            own.askAgain(state);
+            own.askAgain(state, now);
         } else if (Deadline.due(turnAt, now)) {
             stand(now);
         } else if (turnAt != Deadline.NEVER) {
@@ -165,17 +172,31 @@ final class RoleTransitions {
         leaderTracker.leaveQuiescence(now);
         campaign = null;
         become("this node is shutting down");
-        state.emit(new Effect.Relieved());
+        leavesAfterVote = true;
+        leaveIfVoted();
     }
 
-    /** When the next round of heartbeats is due. */
+    /** A node that shuts down first answers the election that it is writing for, which may need its vote. */
+    void leaveIfVoted() {
+        if (leavesAfterVote && state.ballots.settled() && state.fences.standsAt(state.term())) {
+            leavesAfterVote = false;
+            state.emit(new Effect.Relieved());
+        }
+    }
+
+    /** When the next round of heartbeats, or of a candidate's requests, is due. */
     long beatAt() {
-        return leadership == null ? Deadline.NEVER : leadership.beatAt();
+        if (leadership != null) {
+            return leadership.beatAt();
+        }
+        return campaign == null ? Deadline.NEVER : campaign.retryAt();
     }
 
     void beat(long now) {
         if (leadership != null) {
             leadership.startRound(now);
+        } else if (campaign != null) {
+            campaign.askAgain(state, now);
         }
     }
 
@@ -210,7 +231,11 @@ final class RoleTransitions {
             return;
         }
         adoptIfHigher(request.term(), now, from.node());
-        state.fence(new FencePurpose.VoteOf(from, request), now);
+        FencePurpose vote = new FencePurpose.VoteOf(from, request);
+        // If each retry replaced the waiting request, a slow Log would answer none in time.
+        if (!state.fences.contains(vote)) {
+            state.fence(vote, now);
+        }
     }
 
     /** Counts a reply to this node's campaign, unless it is a refusal or belongs to another term or campaign. */
@@ -266,10 +291,12 @@ final class RoleTransitions {
                 become(asked.candidate().node() + " is also campaigning");
             }
         } else if (purpose instanceof FencePurpose.VoteOf asked) {
-            if (voteHandler.decide(asked, last, now)) {
+            boolean first = state.ballots.current().votedFor() == null;
+            if (voteHandler.decide(asked, last, now) && first) {
                 // "granting vote to candidate" is one of the two events that reset the election timer (figure 2).
-                state.timer.reset(now);
-                leaderTracker.leaderDown().voted(now);
+                // A repeated grant is not, or a candidate that hears no replies would keep its voters waiting.
+                state.timer.voted(now);
+                awaitOutcome(now);
                 campaign = null;
                 become("voted for " + asked.candidate().node());
             }
@@ -278,6 +305,10 @@ final class RoleTransitions {
                 campaign = null;
                 become("this node is no longer a voter");
                 return;
+            }
+            if (own.role() == Role.CANDIDATE) {
+                long writes = state.timer.asksForVotes(now - own.begunAt());
+                awaitOutcome(now + writes);
             }
             own.ask(state, last, state.members, now);
             advance(own, now);
@@ -344,9 +375,9 @@ final class RoleTransitions {
     /** "To begin an election, a follower increments its current term and transitions to candidate state" (§5.2). */
     private void run(boolean transfer, String why, long now) {
         state.cast(state.ballots.current().advancedTo(state.term() + 1).castFor(state.self), now);
-        leaderTracker.leaderDown().voted(now);
         leaderTracker.forgetLeader(now);
-        state.timer.reset(now);
+        state.timer.voted(now);
+        awaitOutcome(now);
         campaign = null;
         reevaluateRequests(now);
         campaign = Campaign.forVotes(state.fence(new FencePurpose.Run(), now), transfer, now);

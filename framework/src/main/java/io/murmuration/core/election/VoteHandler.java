@@ -52,12 +52,22 @@ final class VoteHandler {
         boolean granted =
                 !refuses(now, false) && PreVoteRule.grants(state.term(), request.term(), request.last(), ownLast);
         if (granted) {
-            leaderTracker.leaderDown().preVoted(now);
+            awaitCandidacy(now);
         }
         // Wait for this term's vote to be durable. A requester that got the pre-vote first would start a new
         // term instead of waiting for that vote.
         state.replyVote(asked.candidate(), new PreVoteReply(state.term(), request.term(), granted));
         return granted;
+    }
+
+    /**
+     * The requester asks for votes only when its own is durable, which may take a write in progress and a second one. A
+     * campaign in that time would split the vote. This node's last writes may be long ago, so each counts at most T.
+     */
+    private void awaitCandidacy(long now) {
+        long writes = 2 * Math.min(state.ballots.writeNanos(), state.timeout);
+        state.timer.postponeOnce(now + writes);
+        leaderTracker.leaderDown().preVoted(now, writes);
     }
 
     /** Whether a vote request is refused on arrival, without adopting its term. */

@@ -104,8 +104,17 @@ public final class Rig {
 
     /** Fires the timer and delivers the pre-vote of n2, so that this node requests votes. */
     public List<Effect> standsUntilCandidate() {
-        settle(timerFires());
+        waitsUntilPreCandidate();
         return settle(receives(N2, new ElectionRpc.PreVoteReply(term(), term() + 1, true)));
+    }
+
+    /** Fires the timer until this node requests pre-votes, and returns how long that took. */
+    public Duration waitsUntilPreCandidate() {
+        long began = now;
+        do {
+            settle(timerFires());
+        } while (role() == Role.CANDIDATE);
+        return Duration.ofNanos(now - began);
     }
 
     public List<Effect> receives(Peer from, ElectionRpc message) {

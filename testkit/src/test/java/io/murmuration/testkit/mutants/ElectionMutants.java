@@ -54,7 +54,7 @@ final class ElectionMutants {
                                 "hint makes a voter ignore slower voters",
                                 "late votes",
                                 "after the leader's death, a voter deposes the candidate that it has elected")
-                        .patch(ROLES, "leaderTracker.leaderDown().voted(othersWritten);", "")
+                        .patch(ROLES, "awaitOutcome(othersWritten);", "")
                         .caughtByUnitTest(TESTS + "LeaderDownHintTest#repeatedHintLetsSlowerVotersFinish"),
                 Mutant.of("forgotten vote", "§5.2", "a node votes for two candidates in one term")
                         .patch(
@@ -81,7 +81,7 @@ final class ElectionMutants {
                 Mutant.of("no fence for a vote", "fence rule F3", "a vote is based on a stale log position")
                         .patch(
                                 ROLES,
-                                "state.fence(new FencePurpose.VoteOf(from, request), now);",
+                                "state.fence(vote, now);",
                                 "decide(new FencePurpose.VoteOf(from, request), 0, state.stalls.last(), now);")
                         .caughtBy("FENCE"),
                 Mutant.of(

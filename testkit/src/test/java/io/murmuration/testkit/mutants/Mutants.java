@@ -28,6 +28,9 @@ final class Mutants {
         all.addAll(StallMutants.leading());
         all.addAll(StallMutants.leases());
         all.addAll(SlowDiskMutants.leading());
+        all.addAll(SlowDiskMutants.splitVotes());
+        all.addAll(SlowDiskMutants.shutdowns());
+        all.addAll(SlowDiskMutants.lateCommits());
         all.addAll(SimulatorMutants.falseAlarms());
         all.addAll(PrefixMutants.dropping());
         all.addAll(PrefixMutants.installing());
