@@ -23,7 +23,8 @@ record EntityJobs(GroupClient client, URI server) implements JobsNode.Target {
     static final String SERVICE = "sharded-entities";
     static final int SHARDS = 2;
 
-    private static final int ENTITIES = 32;
+    /** Enough that entities stay small, or each job would cost more than the one before. */
+    private static final int ENTITIES = 512;
 
     record DoneBy(String entity, Jobs.Step step) implements Query<List<Integer>> {}
 

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +59,7 @@ final class ServicesUpgradeIT {
     private int jobGroups = 1 + Jobs.SHARDS;
 
     private int placementGroups = 1;
+    private final List<String> jvmOptions = new ArrayList<>();
 
     @OnNewestRelease
     void appliesEverythingExactlyOnce(Release release) throws Exception {
@@ -65,14 +67,14 @@ final class ServicesUpgradeIT {
         try (JvmCluster cluster = JvmCluster.create()) {
             if (release.isAtLeast(Release.V0_3_0)) {
                 // A killed JVM leaves RocksDB's native library in its temporary directory.
-                cluster.options(
-                        "-D" + JobsNode.ENTITIES + "=true",
-                        "-Djava.io.tmpdir=" + Files.createDirectory(cluster.folder("temporary")));
+                jvmOptions.add("-Djava.io.tmpdir=" + Files.createDirectory(cluster.folder("temporary")));
+                jvmOptions.add("-D" + JobsNode.ENTITIES + "=true");
                 targets.addAll(List.of(EntityJobs.GROUP, EntityJobs.SERVICE));
                 jobGroups += 1 + EntityJobs.SHARDS;
                 placementGroups++;
             }
             List<JvmNode> nodes = nodes(cluster, release);
+            nodes.forEach(this::withOptions);
             cluster.run(() -> {
                 cluster.startAll(LONG);
                 nodes.forEach(this::serve);
@@ -109,7 +111,7 @@ final class ServicesUpgradeIT {
         JvmNode n1 = nodes.get(0);
         // Commands that the release sent are certain to be in flight when this build takes over.
         succeed(nodes.get(1), "pause 1");
-        restart(n1.options("-Dmurmuration.feature-level-max=" + release.featureLevel()), null);
+        restart(withOptions(n1, "-Dmurmuration.feature-level-max=" + release.featureLevel()), null);
         takeOver(n1, "resume 1");
         restart(nodes.get(1), null);
         restart(nodes.get(2), null);
@@ -126,7 +128,7 @@ final class ServicesUpgradeIT {
     /** The first node meets the files of its first upgrade again, and then replays a log that spans the activation. */
     private void activate(List<JvmNode> nodes) {
         JvmNode n1 = nodes.get(0);
-        restart(n1.options(), null);
+        restart(withOptions(n1), null);
         nodes.forEach(node -> awaitAllReplicas(node, "featureLevel=" + FeatureLevel.LATEST + ","));
         replace(n1, JvmNode::kill, null);
         awaitWorkOn(n1);
@@ -157,6 +159,10 @@ final class ServicesUpgradeIT {
                     .classPath(release.classPath()));
         }
         return nodes;
+    }
+
+    private JvmNode withOptions(JvmNode node, String... more) {
+        return node.options(Stream.concat(jvmOptions.stream(), Stream.of(more)).toArray(String[]::new));
     }
 
     private void startJob() {
