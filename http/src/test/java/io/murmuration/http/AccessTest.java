@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.http.Counters.Add;
+import io.murmuration.machine.internal.CombinedKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,8 +109,13 @@ final class AccessTest {
     /** Retries must find the keys that earlier releases have stored. */
     @Test
     void theStoredFormOfAKeyIsFixed() {
-        assertThat(IdempotencyKeys.scoped("alice", "order-17"))
-                .isEqualTo("\u001fhttp:W36vC0zotYanoBsTlO5nkYzufb3g39KR");
+        String bare = "\u001fhttp:W36vC0zotYanoBsTlO5nkYzufb3g39KR";
+        String quoted = "\u001fhttp:UeMLR8t0pPwTxxKz_8QhLkLEVbjjfCsK";
+        // The group stores the first spelling.
+        assertThat(CombinedKeys.spellingsOf(IdempotencyKeys.scoped("alice", "order-17")))
+                .containsExactly(bare, quoted);
+        assertThat(CombinedKeys.spellingsOf(IdempotencyKeys.scoped("alice", "\"order-17\"")))
+                .containsExactly(quoted, bare);
         assertThat(IdempotencyKeys.scoped("a", "bc")).isNotEqualTo(IdempotencyKeys.scoped("ca", "b"));
     }
 
