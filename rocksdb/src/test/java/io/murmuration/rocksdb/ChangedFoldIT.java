@@ -120,6 +120,7 @@ final class ChangedFoldIT {
     }
 
     @Test
+    @Tag("slow")
     void aShardKeepsItsDataUntilTheRollback() {
         ShardedGroup<Entities<Long>> wallets =
                 ShardedGroup.of("wallets", wallets(1), ShardSettings.ofShards(2).withReplicationFactor(1));
@@ -152,6 +153,7 @@ final class ChangedFoldIT {
     }
 
     @Test
+    @Tag("slow")
     void aNondeterministicFoldIsRepairedOneNodeAtATime() {
         Group<Book> fixed = book("book", 1, () -> 0);
         List<Replica<Book>> replicas = new ArrayList<>();

@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -63,9 +64,20 @@ final class ServicesUpgradeIT {
 
     @OnNewestRelease
     void appliesEverythingExactlyOnce(Release release) throws Exception {
+        run(release, false);
+    }
+
+    @OnNewestRelease
+    @Tag("slow")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void alsoWithEntitiesOverHttp(Release release) throws Exception {
+        run(release, true);
+    }
+
+    private void run(Release release, boolean withEntities) throws Exception {
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         try (JvmCluster cluster = JvmCluster.create()) {
-            if (release.isAtLeast(Release.V0_3_0)) {
+            if (withEntities) {
                 // A killed JVM leaves RocksDB's native library in its temporary directory.
                 jvmOptions.add("-Djava.io.tmpdir=" + Files.createDirectory(cluster.folder("temporary")));
                 jvmOptions.add("-D" + JobsNode.ENTITIES + "=true");
@@ -103,7 +115,7 @@ final class ServicesUpgradeIT {
     @MethodSource(ReleasedData.EARLIER_WITH_SERVICES)
     @Tag("slow")
     void upgradesEarlierReleases(Release release) throws Exception {
-        appliesEverythingExactlyOnce(release);
+        run(release, release.isAtLeast(Release.V0_3_0));
     }
 
     /** The first node holds the groups at the release's feature level. */

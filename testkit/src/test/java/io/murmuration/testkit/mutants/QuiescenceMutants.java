@@ -36,6 +36,7 @@ final class QuiescenceMutants {
                 Mutant.of("quiescent leader ignores a silent node", QUIESCENCE, "the loss of a quorum is detected late")
                         .patch(LEADERSHIP, "leaveQuiescence(node, since, now); startRound(now);", "")
                         .amongGroups(GROUPS)
+                        .from(340)
                         .caughtBy("WAKES"),
                 Mutant.of(
                                 "replica stop not announced",
