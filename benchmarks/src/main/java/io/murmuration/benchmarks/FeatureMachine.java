@@ -4,7 +4,9 @@ import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
+import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,12 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.IntStream;
 
 /** A counter of applied commands, which can also schedule and cancel timers, and a table of such counters. */
 final class FeatureMachine {
     static final int DAY_MILLIS = 86_400_000;
-    private static final int CARTS = 1_000;
+    /** As many as fit on one page. */
+    private static final int CARTS = 250;
 
     private FeatureMachine() {}
 
@@ -42,6 +44,9 @@ final class FeatureMachine {
 
     record Cart(long total, String owner, Map<String, Long> items) {}
 
+    /** Counts the commands of all carts. */
+    record Filled() implements Query<Long> {}
+
     record Fill(String cart) implements Command<Long> {}
 
     /** Entities that hold a map of four entries. */
@@ -52,18 +57,13 @@ final class FeatureMachine {
                     return Applied.of(
                             new Cart(total, fill.cart(), Map.of("a", total, "b", 2L, "c", 3L, "d", 4L)), total);
                 })
-                .build();
-    }
-
-    /** The number of applied commands, in the counter or in the carts. */
-    static long count(Object state) {
-        if (!(state instanceof Entities<?> carts)) {
-            return (Long) state;
-        }
-        return IntStream.range(0, CARTS)
-                .mapToLong(id ->
-                        carts.find(key(id)).map(cart -> ((Cart) cart).total()).orElse(0L))
-                .sum();
+                .paging(
+                        Filled.class,
+                        query -> KeyRange.all().limitedTo(CARTS),
+                        (page, query) -> page.entries().stream()
+                                .mapToLong(each -> each.entity().total())
+                                .sum())
+                .build(Filled.class);
     }
 
     static Fill randomFill() {

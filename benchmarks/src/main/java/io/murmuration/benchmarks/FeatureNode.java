@@ -85,11 +85,11 @@ final class FeatureNode {
         int[] n = Arrays.stream(words).skip(2).mapToInt(Integer::parseInt).toArray();
         return switch (words[0]) {
             case "lead" -> lead(group);
-            case "count" -> group.read(FeatureMachine::count);
+            case "count" -> count(group);
             case "snapshot" -> group.status().thenApply(status -> status.snapshot());
             case "level" -> group.status().thenApply(status -> status.featureLevel());
             case "pending" -> completedFuture(pending(group));
-            case "heap" -> group.read(FeatureMachine::count).thenApplyAsync(caughtUp -> liveHeap());
+            case "heap" -> count(group).thenApplyAsync(caughtUp -> liveHeap());
             case "schedule" -> group.ask(new ScheduleMany(n[0], n[1], n[2], n[3]));
             case "cancel" -> group.ask(new CancelMany(n[0], n[1]));
             case "probe" -> group.ask("probe", ADD);
@@ -106,8 +106,14 @@ final class FeatureNode {
         };
     }
 
+    private static CompletionStage<Long> count(Replica<?> group) {
+        return group.supports(FeatureMachine.Filled.class)
+                ? group.query(new FeatureMachine.Filled())
+                : group.read(Long.class::cast);
+    }
+
     private static CompletionStage<Long> lead(Replica<?> group) {
-        return group.read(FeatureMachine::count)
+        return count(group)
                 .thenCompose(elected -> group.status())
                 .thenCompose(status -> status.node().equals(status.leader())
                         ? completedFuture(0L)
