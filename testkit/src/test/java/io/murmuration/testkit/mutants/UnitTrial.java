@@ -17,6 +17,9 @@ final class UnitTrial implements Trial {
 
     @Override
     public @Nullable Finding run(long seed) {
+        // Pekko loads serializers through the context loader, and they must be the mutant's classes.
+        ClassLoader outer = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(type.getClassLoader());
         try {
             Constructor<?> constructor = type.getDeclaredConstructor();
             constructor.setAccessible(true);
@@ -29,6 +32,8 @@ final class UnitTrial implements Trial {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
                     "There is no unit test " + type.getSimpleName() + "#" + method + " without parameters.", e);
+        } finally {
+            Thread.currentThread().setContextClassLoader(outer);
         }
     }
 }
