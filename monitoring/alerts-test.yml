@@ -330,7 +330,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: murmuration, instance: n1, node: n1, kind: unreadable_values, severity: critical}
             exp_annotations:
-              summary: "The release on n1 cannot read stored timers, effects or replies of 1 groups."
+              summary: "The release on n1 cannot read stored entities, timers, effects or replies of 1 groups."
               description: "Stop the rollout, and run murmuration explain on this node."
       - {alertname: MurmurationUnreadableValues, eval_time: 8m, exp_alerts: []}
       - {alertname: MurmurationTimersSetAside, eval_time: 0m, exp_alerts: []}

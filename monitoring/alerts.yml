@@ -267,10 +267,10 @@ groups:
           description: "Run murmuration explain on the leader."
 
       - alert: MurmurationUnreadableValues
-        expr: max_over_time(murmuration_replicas_with_finding{kind="unreadable_values"}[2m]) > 0
+        expr: max_over_time(murmuration_replicas_with_finding{kind=~"unreadable_values|unreadable_entities"}[2m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "The release on {{ $labels.instance }} cannot read stored timers, effects or replies of {{ $value }} groups."
+          summary: "The release on {{ $labels.instance }} cannot read stored entities, timers, effects or replies of {{ $value }} groups."
           description: "Stop the rollout, and run murmuration explain on this node."
 
       - alert: MurmurationTimersSetAside

@@ -140,7 +140,13 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.3.0
          */
-        TIMERS_SET_ASIDE;
+        TIMERS_SET_ASIDE,
+        /**
+         * This node's release cannot decode stored entities, so it must not be deployed on further nodes.
+         *
+         * @since 0.4.0
+         */
+        UNREADABLE_ENTITIES;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should

@@ -5,6 +5,7 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Question;
 import io.murmuration.core.apply.Reader;
 import io.murmuration.core.apply.Watcher;
+import io.murmuration.core.apply.entities.EntityScan;
 import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.apply.leader.UnreadableValues;
@@ -64,6 +65,9 @@ public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs
 
     /** From a background thread: a state has been hashed. */
     record Hashed(HashJob.Result result) implements Local {}
+
+    /** From a background thread: some entities have been decoded. */
+    record Scanned(EntityScan scan, EntityScan.Slice slice) implements Local {}
 
     /**
      * A watcher's request.

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
  * @param unwrittenBytes the heap that changes take until a snapshot writes them
  * @param full whether those changes have reached their limit
  * @param cache the cache that all tables of the node share
+ * @param unreadable the finding about entities that this release cannot decode, or empty
  */
 public record TableView(
         boolean onDisk,
@@ -22,13 +23,14 @@ public record TableView(
         long diskBytes,
         long unwrittenBytes,
         boolean full,
-        CacheUse cache) {
+        CacheUse cache,
+        String unreadable) {
 
     /** Describes a table without blocking. {@code cache} is called only for a table on disk. */
-    public static TableView of(RowTable table, Supplier<CacheUse> cache) {
+    public static TableView of(RowTable table, Supplier<CacheUse> cache, String unreadable) {
         Backing disk = table.backing();
         return disk == null
-                ? new TableView(false, table.size(), table.rowBytes(), 0, 0, false, CacheUse.NONE)
+                ? new TableView(false, table.size(), table.rowBytes(), 0, 0, false, CacheUse.NONE, unreadable)
                 : new TableView(
                         true,
                         table.size(),
@@ -36,7 +38,8 @@ public record TableView(
                         disk.diskBytes(),
                         table.changesBytes(),
                         table.isFull(),
-                        cache.get());
+                        cache.get(),
+                        unreadable);
     }
 
     /** The value of {@code murmuration.entities.storage}. */

@@ -7,6 +7,7 @@ import io.murmuration.Replica;
 import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.node.QuarantineStatus;
+import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.replica.PrioritySuspension;
 import io.murmuration.bootstrap.health.HealthRules;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
@@ -16,6 +17,8 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -146,7 +149,13 @@ final class LocalNode {
 
     /** The explanations of all replicas, and the findings about the node itself. */
     CompletionStage<ObjectNode> explanations() {
-        return report(this::explain).thenApply(this::withCertificateFindings);
+        // A scan that ends in between may find something that the explanations lack.
+        Set<String> scanning = new TreeSet<>(NodeTables.scanning(Adapter.toTyped(system)));
+        return report(this::explain).thenApply(report -> {
+            scanning.addAll(NodeTables.scanning(Adapter.toTyped(system)));
+            scanning.forEach(report.putArray("scanning")::add);
+            return withCertificateFindings(report);
+        });
     }
 
     /** Rolling restarts wait for {@code healthy}, and a node with an expired chain would not come back. */

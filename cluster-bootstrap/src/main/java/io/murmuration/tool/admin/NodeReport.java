@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param chainExpired whether the node would refuse to start with its certificate chain
  */
-record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replicas) {
+record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replicas, EntityCheck entities) {
     /** The kinds of finding which say that the node they are about has not stored and applied the log. */
     private static final Set<String> BEHIND =
             Set.of("REPLICA_DOWN", "NOT_A_MEMBER", "STALLED", "NOT_APPLIED", "MEMBER_BEHIND", "FORKED", "OTHER_GROUP");
@@ -71,7 +71,8 @@ record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replica
                 .map(status -> replica(
                         node, status, behind.getOrDefault(status.path("group").asText(), Set.of(node))))
                 .toList();
-        return new NodeReport(node, explanations.path("chainExpired").asBoolean(), replicas);
+        return new NodeReport(
+                node, explanations.path("chainExpired").asBoolean(), replicas, EntityCheck.of(explanations));
     }
 
     private static ReplicaReport replica(String node, JsonNode status, Set<String> behind) {

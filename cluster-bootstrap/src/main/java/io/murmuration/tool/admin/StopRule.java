@@ -49,6 +49,8 @@ final class StopRule {
         /** The node's replica knows no leader. That ends with an election, or shows that the replica is not needed. */
         ELECTING,
         NO_ANSWER,
+        UNREADABLE_ENTITIES,
+        SCANNING_ENTITIES,
         CERTIFICATE_EXPIRED
     }
 
@@ -101,6 +103,9 @@ final class StopRule {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .ifPresent(blockers::add));
+        if (own != null) {
+            blockers.addAll(EntityCheck.blockers(own, reports.values()));
+        }
         return blockers;
     }
 

@@ -25,8 +25,29 @@ final class StopRuleTest {
     private final Set<String> expired = new HashSet<>();
     private final Set<String> leaderless = new HashSet<>();
     private Map<String, Long> mustHaveApplied = Map.of();
+    private final Set<String> scanning = new HashSet<>();
     private int closed;
     private int unclear;
+
+    @Test
+    void theNextNodeWaitsUntilTheRestartedOneHasScannedItsEntities() {
+        group("g", "n1", "n2", "n3");
+        scanning.add("n3");
+
+        assertThat(reasons("n2")).containsExactly("g SCANNING_ENTITIES");
+        assertThat(reasons("n3")).isEmpty();
+    }
+
+    @Test
+    void unreadableEntitiesHoldTheMembersThatCanReadThem() {
+        group("g", "n1", "n2", "n3");
+        group("h", "n2", "n3", "n4");
+        finding(replica("n2"), "UNREADABLE_ENTITIES", "n2");
+        finding(replica("n3"), "UNREADABLE_ENTITIES", "n3");
+
+        assertThat(reasons("n1")).containsOnly("g UNREADABLE_ENTITIES");
+        assertThat(List.of("n2", "n3", "n4")).allMatch(node -> reasons(node).isEmpty());
+    }
 
     @Test
     void anyOneOfThreeHealthyVotersCanStop() {
@@ -290,6 +311,9 @@ final class StopRuleTest {
                     ObjectNode json = Output.object()
                             .put("node", each.getKey())
                             .put("chainExpired", expired.contains(each.getKey()));
+                    if (scanning.contains(each.getKey())) {
+                        names(json, "scanning", "g");
+                    }
                     json.putArray("groups").addAll(each.getValue().values());
                     return NodeReport.of(json, json);
                 })

@@ -15,6 +15,7 @@ import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.time.Deadline;
 import java.util.List;
@@ -99,6 +100,10 @@ final class LeaderTasksDriver implements LeaderPort {
                 millis,
                 core.managed(),
                 tasks.failing()));
+    }
+
+    void cannotRead(Peer member, List<String> keys) {
+        tasks.cannotRead(member, keys, host.nanos());
     }
 
     void step() {

@@ -9,6 +9,7 @@ import io.murmuration.actor.TableView;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.table.TableEngine;
 import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
@@ -26,7 +27,6 @@ import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.List;
 import java.util.Objects;
@@ -43,6 +43,7 @@ public final class MachineDriver implements Port {
     private final Executor background;
     private final Executor prompt;
     private final LeaderTasksDriver leading;
+    private final EntityScanDriver scan;
     private final WakeTimer timer;
     private final @Nullable ResultTracker results;
     private final @Nullable StateHashSchedule stateHashes;
@@ -57,10 +58,11 @@ public final class MachineDriver implements Port {
             ReplicaId replica,
             Machine<?> core,
             MemoryBudget budget,
+            EntityScans scans,
             ReplicaHost host,
             Executor background,
             @Nullable EffectRunner effects) {
-        this(replica, core, budget, host, background, background, effects);
+        this(replica, core, budget, scans, host, background, background, effects);
     }
 
     /**
@@ -74,6 +76,7 @@ public final class MachineDriver implements Port {
             ReplicaId replica,
             Machine<?> core,
             MemoryBudget budget,
+            EntityScans scans,
             ReplicaHost host,
             Executor background,
             Executor copying,
@@ -83,6 +86,7 @@ public final class MachineDriver implements Port {
         this.stateHashes =
                 results == null ? null : new StateHashSchedule(core, results, host, budget, background, () -> stopped);
         this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects);
+        this.scan = new EntityScanDriver(replica, core, host, scans, background);
         this.background = background;
         this.prompt = copying;
         this.replica = replica;
@@ -99,6 +103,8 @@ public final class MachineDriver implements Port {
     }
 
     private void checkStoredValues() {
+        scan.start();
+        timer.ensure(scan.wakeAt());
         Supplier<UnreadableValues> job = UnreadableValues.check(core, () -> stopped);
         if (job != null) {
             background.execute(() -> host.toMachine(new MachineMessage.Checked(job.get())));
@@ -117,6 +123,10 @@ public final class MachineDriver implements Port {
             perform(core.expireHashRequests(host.nanos()));
         }
         leading.step();
+        if (message instanceof MachineMessage.Wake) {
+            scan.wake();
+        }
+        timer.ensure(scan.wakeAt());
         if (stateHashes != null) {
             if (message instanceof MachineMessage.Wake) {
                 stateHashes.wake();
@@ -143,7 +153,7 @@ public final class MachineDriver implements Port {
                 core.hasState(),
                 core.isPaused(),
                 leading.view(),
-                table == null ? null : TableView.of(table, cache),
+                table == null ? null : TableView.of(table, cache, scan.sentence()),
                 unreadable);
     }
 
@@ -155,6 +165,7 @@ public final class MachineDriver implements Port {
         stopped = true;
         cancelHash();
         leading.stop();
+        scan.stop();
         memory.leave();
     }
 
@@ -192,6 +203,8 @@ public final class MachineDriver implements Port {
             return effects;
         } else if (message instanceof MachineMessage.Hashed m) {
             return core.hashed(m.result());
+        } else if (message instanceof MachineMessage.Scanned m) {
+            scan.scanned(m);
         } else if (message instanceof MachineMessage.StateHashed m) {
             Objects.requireNonNull(stateHashes).ended(m.hash());
         } else if (message instanceof MachineMessage.SendResults m) {
@@ -212,6 +225,10 @@ public final class MachineDriver implements Port {
     private List<Effect> fromNode(Wire wire) {
         if (wire.body() instanceof MachineRpc.HashWanted wanted && replica.owns(wire)) {
             return core.hashWanted(wire.from().node(), wanted, host.nanos());
+        }
+        if (wire.body() instanceof MachineRpc.CannotRead report && replica.owns(wire)) {
+            leading.cannotRead(wire.from(), report.keys());
+            return List.of();
         }
         if (!replica.owns(wire) || !(wire.body() instanceof OutcomeHash hash)) {
             return List.of();
@@ -306,12 +323,7 @@ public final class MachineDriver implements Port {
 
     @Override
     public void report(OutcomeHash hash, Members members) {
-        Wire wire = replica.wire(hash);
-        members.everyone()
-                .map(Peer::node)
-                .filter(node -> !node.equals(replica.self().node()))
-                .distinct()
-                .forEach(node -> host.send(Endpoint.MACHINE, node, wire));
+        replica.sendToMachines(host, members, hash);
     }
 
     @Override
@@ -341,6 +353,9 @@ public final class MachineDriver implements Port {
 
     @Override
     public void stop(RuntimeException cause) {
+        if (cause instanceof FoldFailed failure) {
+            scan.foldFailed(failure);
+        }
         throw cause;
     }
 }

@@ -2,6 +2,8 @@ package io.murmuration.actor.driver;
 
 import io.murmuration.actor.Wire;
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Rpc;
 import java.util.UUID;
@@ -29,6 +31,16 @@ public record ReplicaId(String group, UUID id, Peer self) {
         } else {
             host.send(Endpoint.GATEWAY, node, wire(message));
         }
+    }
+
+    /** Sends a message to the state machines of the other members. */
+    void sendToMachines(ReplicaHost host, Members members, MachineRpc message) {
+        Wire wire = wire(message);
+        members.everyone()
+                .map(Peer::node)
+                .filter(node -> !node.equals(self.node()))
+                .distinct()
+                .forEach(node -> host.send(Endpoint.MACHINE, node, wire));
     }
 
     /** The start of the prefix of a log line. */

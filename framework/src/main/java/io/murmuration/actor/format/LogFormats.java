@@ -56,15 +56,21 @@ final class LogFormats {
 
     /** {@return a format for each {@link MachineRpc}} */
     static List<Format<? extends Rpc>> machine() {
-        return List.of(Format.first(
-                "mh",
-                OutcomeHash.class,
-                (out, hash) -> {
-                    out.number(hash.index());
-                    out.fixed(hash.shape());
-                    out.fixed(hash.chain());
-                },
-                in -> new OutcomeHash(in.number(), in.fixed(), in.fixed())));
+        return List.of(
+                Format.first(
+                        "mh",
+                        OutcomeHash.class,
+                        (out, hash) -> {
+                            out.number(hash.index());
+                            out.fixed(hash.shape());
+                            out.fixed(hash.chain());
+                        },
+                        in -> new OutcomeHash(in.number(), in.fixed(), in.fixed())),
+                Format.first(
+                        "mu",
+                        MachineRpc.CannotRead.class,
+                        (out, report) -> out.list(report.keys(), BinaryOutput::text),
+                        in -> new MachineRpc.CannotRead(in.list(BinaryInput::text))));
     }
 
     /** {@return a format for each {@link SnapshotRpc}} */

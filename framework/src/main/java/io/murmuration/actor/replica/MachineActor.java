@@ -4,6 +4,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.driver.EffectRunner;
+import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.apply.Machine;
@@ -49,16 +50,17 @@ public final class MachineActor {
                             actor::getLog,
                             System::nanoTime,
                             delay -> timers.startSingleTimer(new MachineMessage.Wake(), delay));
+                    boolean entities = core.blueprint().machine().options().entities();
+                    EntityScans scans =
+                            entities ? NodeTables.of(actor.getSystem()).scans() : new EntityScans();
                     Executor hashing = actor.getSystem()
                             .dispatchers()
                             .lookup(DispatcherSelector.fromConfig(
-                                    core.blueprint().machine().options().entities()
-                                            ? NodeTables.HASH_DISPATCHER
-                                            : SnapshotsActor.DISPATCHER));
+                                    entities ? NodeTables.HASH_DISPATCHER : SnapshotsActor.DISPATCHER));
                     Executor copying = job ->
                             CompletionDispatcher.threads(actor.getSystem()).execute(job);
                     MachineDriver driver = new MachineDriver(
-                            context.replica(), core, context.memory(), host, hashing, copying, effects);
+                            context.replica(), core, context.memory(), scans, host, hashing, copying, effects);
                     driver.start();
                     return running(driver, core, context.recorder(), unreadable);
                 })

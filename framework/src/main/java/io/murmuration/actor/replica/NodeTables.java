@@ -2,6 +2,7 @@ package io.murmuration.actor.replica;
 
 import com.typesafe.config.Config;
 import io.murmuration.GroupSettings;
+import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.TableDirectory;
 import io.murmuration.actor.table.TableEngine;
@@ -28,7 +29,7 @@ public final class NodeTables implements Extension {
     /** Writes, transfers and deletes those tables. */
     public static final String IO_DISPATCHER = "murmuration.entities.io-dispatcher";
 
-    /** Hashes entities for {@code verify}, which can take minutes. */
+    /** Scans entities, and hashes them for {@code verify}, which can take minutes. */
     static final String HASH_DISPATCHER = "murmuration.entities.hash-dispatcher";
 
     private static final String STORAGE = "murmuration.entities.storage";
@@ -40,6 +41,7 @@ public final class NodeTables implements Extension {
     private final ClassLoader classes;
     private final @Nullable ChangesBudget changes;
     private final long engineBytes;
+    private final EntityScans scans = new EntityScans();
 
     /** The files of each group's latest run. Guarded by itself. */
     private final Map<String, TableDirectory> directories = new HashMap<>();
@@ -97,6 +99,15 @@ public final class NodeTables implements Extension {
     /** The heap for unwritten changes, or null if tables are in the heap. */
     public @Nullable ChangesBudget changes() {
         return changes;
+    }
+
+    EntityScans scans() {
+        return scans;
+    }
+
+    /** The groups whose entities the node is still scanning. It opens no storage on a node without tables. */
+    public static List<String> scanning(ActorSystem<?> system) {
+        return system.hasExtension(Id.INSTANCE) ? of(system).scans.running() : List.of();
     }
 
     public TableEngine.CacheUse cacheUse() {

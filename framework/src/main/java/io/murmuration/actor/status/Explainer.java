@@ -228,6 +228,10 @@ public final class Explainer {
         if (machine != null && machine.hasState()) {
             findings.addAll(ManagedExplainer.ofStoredValues(machine.managed().blocked()));
         }
+        TableView table = replies.table();
+        if (table != null && !table.unreadable().isEmpty()) {
+            own(Kind.UNREADABLE_ENTITIES, table.unreadable());
+        }
         if (machine != null && machine.hasState() && log != null && election != null && election.leader() != null) {
             findings.addAll(new ManagedExplainer(
                             machine.managed(), log, election.leader(), election.term(), replies.timeoutNanos())

@@ -139,6 +139,12 @@ final class WorkingTable implements Backing {
         };
     }
 
+    @Override
+    public RowCursor unwatchedCursor() {
+        TableFiles.Table open = table;
+        return open == null ? RowCursor.EMPTY : AppliedIndex.hiddenIn(open.cursor(new byte[0]));
+    }
+
     /** A query or a comparison only reports its failure to its caller, so the replica learns of it from here. */
     private <T> T watched(Supplier<T> operation) {
         try {

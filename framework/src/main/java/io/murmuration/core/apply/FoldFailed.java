@@ -1,5 +1,6 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.entities.UnreadableEntity;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Members;
 import io.murmuration.machine.MachineOptions;
@@ -72,14 +73,21 @@ public final class FoldFailed extends RuntimeException {
 
     /**
      * Decides whether the replica continues without a state until another member's snapshot includes the entry. Under
-     * the rejection policy, the fold did not throw in the leader's dry run, so a member is likely to have applied it.
+     * the rejection policy, and for an unreadable entity, the fold did not throw in the leader's dry run, so a member
+     * is likely to have applied it.
      *
      * @return false if the replica must stop instead
      */
     public boolean needsSnapshot(MachineOptions options, Members members, String node) {
         return foldThrew
-                && options.rejectsOnException()
+                && (options.rejectsOnException() || unreadableEntity() != null)
                 && members.everyone().anyMatch(peer -> !peer.node().equals(node));
+    }
+
+    /** {@return the key of the stored entity that this release could not decode, or null after any other failure} */
+    public @Nullable String unreadableEntity() {
+        Throwable refusal = getCause();
+        return refusal != null && refusal.getCause() instanceof UnreadableEntity entity ? entity.key() : null;
     }
 
     /** {@return the message without the remedy} */

@@ -17,6 +17,24 @@ final class EntityMutants {
 
     private EntityMutants() {}
 
+    static List<Mutant> unreadable() {
+        String driver = "actor/driver/EntityScanDriver.java";
+        String test = "io.murmuration.testkit.sim.node.UnreadableEntitiesTest#";
+        return List.of(
+                Mutant.of("scan ends after one slice", SOURCE, "an unreadable entity goes unreported")
+                        .patch(driver, "if (slice.ended()) {", "if (true) {")
+                        .caughtByUnitTest(test + "aReplicaIsReadyBeforeItsScanAndThenNamesTheEntity"),
+                Mutant.of("unreadable entity not withheld", SOURCE, "one entity takes a follower's state away")
+                        .patch(ROWS, "context.guard().accept(text);", "")
+                        .caughtByUnitTest(test + "theLeaderRefusesOnlyWhatAFollowerCannotRead"),
+                Mutant.of("entity withheld for ever", SOURCE, "its commands fail after the rollback")
+                        .patch("core/apply/leader/LeaderTasks.java", "withheld.expire(now);", "")
+                        .caughtByUnitTest(test + "theLeaderAcceptsTheEntityAgainAfterARollback"),
+                Mutant.of("unreadable key lost in a restart", SOURCE, "a follower downloads snapshots without end")
+                        .patch(driver, "suspects = left.keys();", "")
+                        .caughtByUnitTest(test + "anEntityBeyondTheBoundIsReportedFromItsFirstFailureOn"));
+    }
+
     static List<Mutant> writing() {
         return List.of(
                 Mutant.of("checkpoint before the changes", SOURCE, "a restart loses the latest changes")

@@ -80,6 +80,7 @@ final class Mutants {
         all.addAll(EntityMutants.resources());
         all.addAll(EntityMutants.folds());
         all.addAll(EntityMutants.pages());
+        all.addAll(EntityMutants.unreadable());
         return all;
     }
 }

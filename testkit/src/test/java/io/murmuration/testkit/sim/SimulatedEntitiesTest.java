@@ -146,7 +146,7 @@ final class SimulatedEntitiesTest {
                 "stops its replica: The table of entities cannot use the disk",
                 "Replaced["));
 
-        for (long seed = 1; seed <= 10 && !unseen.isEmpty(); seed++) {
+        for (long seed = 1; seed <= 40 && !unseen.isEmpty(); seed++) {
             BuiltInMachine.ENTITIES.run(
                     seed,
                     cluster -> cluster.groups(1)

@@ -16,6 +16,12 @@ public interface Backing {
     /** Returns a cursor without blocking. Later writes do not affect it. */
     RowCursor cursor(byte[] from);
 
+    /**
+     * A cursor over all rows whose exceptions do not become the {@link #failure}. Otherwise the scan after each start
+     * would keep a replica down for a corrupt block that no request needs.
+     */
+    RowCursor unwatchedCursor();
+
     /** The index of the latest table whose changes have begun to be written. Earlier tables are no longer readable. */
     long writingIndex();
 

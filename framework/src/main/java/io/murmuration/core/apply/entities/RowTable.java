@@ -37,7 +37,11 @@ public final class RowTable implements EntityTable, StoredRows {
 
     /** What all versions of a table share. */
     private record Context(
-            Codec codec, boolean copiesInitial, @Nullable Backing backing) {}
+            Codec codec, boolean copiesInitial, @Nullable Backing backing, Consumer<String> guard) {
+        Context(Codec codec, boolean copiesInitial, @Nullable Backing backing) {
+            this(codec, copiesInitial, backing, key -> {});
+        }
+    }
 
     /**
      * What the tree of a table on disk takes in the heap.
@@ -146,6 +150,14 @@ public final class RowTable implements EntityTable, StoredRows {
         return new RowTable(disk, tree, size, rowBytes, new Footprint(bytes, bytes, 0), index);
     }
 
+    /**
+     * An equal table for dry runs. It passes each key to the guard before its entity is used, and so do its successors.
+     */
+    public RowTable guardedBy(Consumer<String> guard) {
+        Context guarded = new Context(context.codec(), context.copiesInitial(), context.backing(), guard);
+        return new RowTable(guarded, tree, size, rowBytes, footprint, index);
+    }
+
     @Override
     public long size() {
         return size;
@@ -196,6 +208,7 @@ public final class RowTable implements EntityTable, StoredRows {
 
     @Override
     public Slot slot(String text) {
+        context.guard().accept(text);
         byte[] key = text.getBytes(UTF_8);
         KeyTree.Node<byte[]> change = tree.find(key);
         byte[] value = change != null ? Objects.requireNonNull(change.value()) : stored(key);
@@ -304,6 +317,13 @@ public final class RowTable implements EntityTable, StoredRows {
         return cursor(FIRST_KEY);
     }
 
+    /** Begins a scan of a replica's current table, without blocking. */
+    public EntityScan newScan() {
+        Backing backing = context.backing();
+        RowCursor stored = backing == null ? RowCursor.EMPTY : backing.unwatchedCursor();
+        return new EntityScan(new RowCodec(context.codec()), new MergedCursor(tree.from(FIRST_KEY), stored));
+    }
+
     private RowCursor cursor(byte[] from) {
         Backing backing = context.backing();
         if (backing == null) {
@@ -360,7 +380,9 @@ public final class RowTable implements EntityTable, StoredRows {
         try {
             return context.codec().decode(Row.entityOf(value));
         } catch (Codec.CodecException unknown) {
-            throw new EntityRefused("The entity " + key + " cannot be read. " + unknown.getMessage(), unknown);
+            throw new EntityRefused(
+                    "The entity " + key + " cannot be read. " + unknown.getMessage(),
+                    new UnreadableEntity(key, unknown));
         }
     }
 }

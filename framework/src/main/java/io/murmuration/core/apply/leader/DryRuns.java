@@ -8,6 +8,7 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.SentCommands;
 import io.murmuration.core.apply.SentTooLarge;
 import io.murmuration.core.apply.TimerMustWait;
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
@@ -39,6 +40,7 @@ final class DryRuns {
     private final Blueprint<?> blueprint;
     private final AppliedState<?> committed;
     private final SentCommands sent;
+    private final WithheldEntities withheld;
     private final LeaderPort port;
     private final BiConsumer<Payload.EffectCompleted, String> resultRefused;
     private @Nullable DryRun request;
@@ -53,12 +55,14 @@ final class DryRuns {
             Blueprint<?> blueprint,
             AppliedState<?> committed,
             SentCommands sent,
+            WithheldEntities withheld,
             LeaderPort port,
             BiConsumer<Payload.EffectCompleted, String> resultRefused) {
         this.resultRefused = resultRefused;
         this.blueprint = blueprint;
         this.committed = committed;
         this.sent = sent;
+        this.withheld = withheld;
         this.port = port;
     }
 
@@ -84,6 +88,11 @@ final class DryRuns {
     void copied(DryRunCopy result) {
         copying = false;
         copy = request == null ? null : result;
+        AppliedState<?> state = result.state;
+        RowTable table = state == null ? null : state.table();
+        if (state != null && table != null) {
+            state.replaceState(table.guardedBy(withheld::requireReadable).placedIn(state.state()));
+        }
         if (result.failure != null) {
             port.report(
                     "commands are logged without a dry run (the state cannot be copied; make it immutable)",

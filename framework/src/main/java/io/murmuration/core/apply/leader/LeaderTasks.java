@@ -9,6 +9,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ public final class LeaderTasks {
     private final MachineOptions options;
     private final ManagedState.Retention retention;
     private final LeaderPort port;
+    private final WithheldEntities withheld = new WithheldEntities();
     private final DryRuns dryRuns;
     private final Deliveries deliveries;
     private final ManagedObserver observer;
@@ -65,6 +67,7 @@ public final class LeaderTasks {
                 machine.blueprint(),
                 state,
                 limits.sent(),
+                withheld,
                 port,
                 (completed, why) -> deliveries.resultRefused(completed, why, steppedAt));
         this.observer = new ManagedObserver(state, options, limits);
@@ -102,6 +105,13 @@ public final class LeaderTasks {
         unsent.clear();
         refused.clear();
         retryAt = Deadline.NEVER;
+    }
+
+    /** Another node reports the entities that its release cannot decode. */
+    public void cannotRead(Peer from, List<String> keys, long now) {
+        if (state.members().contains(from)) {
+            withheld.reported(from.node(), keys, now);
+        }
     }
 
     /** Log requests a dry run. */
@@ -156,6 +166,7 @@ public final class LeaderTasks {
             return;
         }
         steppedAt = now;
+        withheld.expire(now);
         dryRuns.step();
         if (dryRuns.isCopying()) {
             machine.pauseForCopy(true);

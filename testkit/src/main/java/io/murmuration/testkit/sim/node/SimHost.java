@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.driver.MemoryBudget;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ public final class SimHost {
 
     private @Nullable SimHeartbeats heartbeats;
     private @Nullable MemoryBudget memory;
+    private EntityScans scans = new EntityScans();
     private boolean up;
     private long process;
     private int syncing;
@@ -42,6 +44,7 @@ public final class SimHost {
     public void start() {
         up = true;
         process++;
+        scans = new EntityScans();
         SimNode first = nodes.get(0);
         memory = new MemoryBudget(first.environment().memoryBytesMax(), first::nanos);
         heartbeats = several() ? new SimHeartbeats(this) : null;
@@ -69,6 +72,10 @@ public final class SimHost {
     /** The memory that all groups of the running process share. */
     MemoryBudget memory() {
         return Objects.requireNonNull(memory);
+    }
+
+    EntityScans scans() {
+        return scans;
     }
 
     /** Whether more than one group runs here. */

@@ -74,6 +74,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 replica,
                 machine,
                 memory,
+                node.host().scans(),
                 new SimActor(node, ActorKind.MACHINE),
                 this::inBackground,
                 environment.effects(node));

@@ -41,6 +41,9 @@ final class ScenarioFormatter {
         if (body instanceof SnapshotRpc rpc) {
             return snapshot(rpc);
         }
+        if (body instanceof MachineRpc.CannotRead report) {
+            return "cannot read the entities " + report.keys();
+        }
         if (body instanceof MachineRpc.OutcomeHash hash) {
             return "outcome hash at " + hash.index() + " is " + Long.toHexString(hash.chain());
         }

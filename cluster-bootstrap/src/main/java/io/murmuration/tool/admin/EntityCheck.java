@@ -1,0 +1,64 @@
+package io.murmuration.tool.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.tool.admin.StopRule.Blocker;
+import io.murmuration.tool.admin.StopRule.Reason;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a rollout until the restarted nodes have shown that their release reads all entities. Nodes before 0.4.0 report
+ * nothing.
+ *
+ * @param scanning the groups whose entities one node has not all decoded yet
+ * @param unreadable the groups in which it has found some that it cannot decode
+ */
+record EntityCheck(List<String> scanning, List<String> unreadable) {
+    /** Reads the response of {@code /explain}. */
+    static EntityCheck of(JsonNode explanations) {
+        return new EntityCheck(
+                explanations
+                        .path("scanning")
+                        .valueStream()
+                        .map(JsonNode::asText)
+                        .toList(),
+                explanations
+                        .path("groups")
+                        .valueStream()
+                        .filter(group ->
+                                group.path("findings").findValuesAsText("kind").contains("UNREADABLE_ENTITIES"))
+                        .map(group -> group.path("group").asText())
+                        .toList());
+    }
+
+    /** A node that cannot read entities itself is not held, because its restart is the remedy. */
+    static List<Blocker> blockers(NodeReport own, Collection<NodeReport> all) {
+        if (!own.entities().unreadable().isEmpty()) {
+            return List.of();
+        }
+        return all.stream()
+                .filter(other -> !other.node().equals(own.node()))
+                .flatMap(other -> own.replicas().stream()
+                        .flatMap(replica -> Stream.ofNullable(other.entities().blocker(other.node(), replica.group()))))
+                .toList();
+    }
+
+    private @Nullable Blocker blocker(String node, String group) {
+        if (unreadable.contains(group)) {
+            return new Blocker(
+                    group,
+                    Reason.UNREADABLE_ENTITIES,
+                    "The release on " + node
+                            + " cannot read some entities; \"murmuration explain\" names them. First roll " + node
+                            + " back, or deploy a release on it that reads them.");
+        }
+        return scanning.contains(group)
+                ? new Blocker(
+                        group,
+                        Reason.SCANNING_ENTITIES,
+                        node + " is still checking that its release can read all entities. Wait until it has finished.")
+                : null;
+    }
+}

@@ -1,0 +1,143 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.entities.EntityScan;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.entities.UnreadableKeys;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.model.time.Deadline;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs an {@link EntityScan} in the background whenever a replica gets a state, and reports the unreadable entities to
+ * the other members, any of which may lead. Nothing waits for the scan. Not thread-safe.
+ */
+final class EntityScanDriver {
+    private final ReplicaId replica;
+    private final Machine<?> core;
+    private final ReplicaHost host;
+    private final EntityScans node;
+    private final Executor background;
+
+    private UnreadableKeys found = new UnreadableKeys(List.of());
+    private Members membersBeforeRestart = Members.NONE;
+    private @Nullable EntityScan scan;
+    private long sliceAt = Deadline.NEVER;
+    private long reportAt = Deadline.NEVER;
+
+    EntityScanDriver(ReplicaId replica, Machine<?> core, ReplicaHost host, EntityScans node, Executor background) {
+        this.replica = replica;
+        this.core = core;
+        this.host = host;
+        this.node = node;
+        this.background = background;
+    }
+
+    /** The replica has started, with or without a state, or has installed a snapshot. */
+    void start() {
+        stop();
+        List<String> suspects = found.keys();
+        EntityScans.Suspects left = node.takeSuspects(replica.group());
+        if (left != null && left.group().equals(replica.id())) {
+            suspects = left.keys();
+            membersBeforeRestart = left.members();
+        }
+        RowTable table = core.hasState() ? core.appliedState().table() : null;
+        if (table != null && table.size() > 0) {
+            scan = table.newScan();
+            node.began(replica.group());
+            sliceAt = node.nextTurn(host.nanos());
+        }
+        found = new UnreadableKeys(scan == null && core.hasState() ? List.of() : suspects);
+        report();
+    }
+
+    void stop() {
+        if (scan != null) {
+            scan.close();
+            scan = null;
+            sliceAt = Deadline.NEVER;
+            node.ended(replica.group());
+        }
+    }
+
+    long wakeAt() {
+        return Deadline.earlier(sliceAt, reportAt);
+    }
+
+    void wake() {
+        EntityScan running = scan;
+        if (running != null && Deadline.due(sliceAt, host.nanos())) {
+            sliceAt = Deadline.NEVER;
+            background.execute(() -> runSlice(running));
+        }
+        if (Deadline.due(reportAt, host.nanos())) {
+            report();
+        }
+    }
+
+    private void runSlice(EntityScan running) {
+        long began = host.nanos();
+        EntityScan.Slice slice = running.next(() -> host.nanos() - began >= EntityScans.SLICE_NANOS);
+        node.took(host.nanos() - began);
+        host.toMachine(new MachineMessage.Scanned(running, slice));
+    }
+
+    void scanned(MachineMessage.Scanned result) {
+        if (!result.scan().equals(scan)) {
+            return;
+        }
+        EntityScan.Slice slice = result.slice();
+        boolean first = sentence().isEmpty();
+        found.add(slice);
+        if ((first || slice.ended()) && !sentence().isEmpty()) {
+            host.log().warn("[{} machine] {}", replica.label(), sentence());
+            report();
+        }
+        TableFailed failure = slice.failure();
+        if (failure != null && failure.kind() != TableFailed.Kind.CLOSED) {
+            host.log().warn("[{} machine] the scan of entities ends early ({})", replica.label(), failure.getMessage());
+        }
+        if (slice.ended()) {
+            stop();
+        } else {
+            sliceAt = node.nextTurn(host.nanos());
+        }
+    }
+
+    /**
+     * A command has come before the report, or its key did not fit into it. The replica's next run continues to report,
+     * because another such command during the download would make that snapshot useless too.
+     */
+    void foldFailed(FoldFailed failure) {
+        List<String> keys = Stream.concat(Stream.ofNullable(failure.unreadableEntity()), found.keys().stream())
+                .toList();
+        if (!keys.isEmpty()) {
+            found = new UnreadableKeys(keys);
+            node.leaveSuspects(replica.group(), new EntityScans.Suspects(replica.id(), found.keys(), core.members()));
+            report();
+        }
+    }
+
+    private void report() {
+        List<String> keys = found.keys();
+        reportAt = keys.isEmpty() ? Deadline.NEVER : Deadline.after(host.nanos(), MachineRpc.CannotRead.REPEAT_NANOS);
+        Members members = core.hasState() ? core.members() : membersBeforeRestart;
+        if (!keys.isEmpty() && members.featureLevel() >= FeatureLevel.CHECKED_REPLAY) {
+            replica.sendToMachines(host, members, new MachineRpc.CannotRead(keys));
+        }
+    }
+
+    /** See {@link UnreadableKeys#sentence}. */
+    String sentence() {
+        return found.sentence();
+    }
+}

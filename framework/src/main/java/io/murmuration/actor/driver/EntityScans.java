@@ -1,0 +1,68 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.time.Deadline;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the scans of all tables on a node share. They take turns, so that together they use about a fifth of one core,
+ * however many there are. Thread-safe.
+ */
+public final class EntityScans {
+    static final long SLICE_NANOS = 5_000_000;
+
+    /** The time from one slice to the next, in multiples of its duration. */
+    private static final int PERIOD_FACTOR = 5;
+
+    /** Neither class loading nor one GC pause may delay the scans for long. */
+    private static final long OVERRUN_NANOS_MAX = 100_000_000;
+
+    /** The keys that a replica could not read when a fold stopped it, and the members to report them to. */
+    record Suspects(UUID group, List<String> keys, Members members) {}
+
+    private final Set<String> running = new TreeSet<>();
+
+    /** By the group's name, until its replica has restarted. */
+    private final Map<String, Suspects> suspects = new HashMap<>();
+
+    private long freeAt = Deadline.NEVER;
+
+    /** Reserves the next turn, and returns when it begins. */
+    synchronized long nextTurn(long now) {
+        long at = freeAt == Deadline.NEVER || Deadline.due(freeAt, now) ? now : freeAt;
+        freeAt = Deadline.after(at, SLICE_NANOS * PERIOD_FACTOR);
+        return Deadline.after(at, 0);
+    }
+
+    /** Delays later turns if a slice has taken longer than its own, as it does for a large entity. */
+    synchronized void took(long nanos) {
+        freeAt = Deadline.after(freeAt, Math.min(Math.max(0, nanos - SLICE_NANOS), OVERRUN_NANOS_MAX) * PERIOD_FACTOR);
+    }
+
+    synchronized void began(String group) {
+        running.add(group);
+    }
+
+    synchronized void ended(String group) {
+        running.remove(group);
+    }
+
+    /** The groups whose scan has not ended. */
+    public synchronized List<String> running() {
+        return List.copyOf(running);
+    }
+
+    synchronized void leaveSuspects(String group, Suspects left) {
+        suspects.put(group, left);
+    }
+
+    synchronized @Nullable Suspects takeSuspects(String group) {
+        return suspects.remove(group);
+    }
+}

@@ -1,0 +1,88 @@
+package io.murmuration.core.apply.entities;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.model.text.Printable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes the entities of a snapshot in slices, to find those that this release cannot read. Later folds do not change
+ * the result: they verify what they write, and cannot replace what they cannot read. It must be closed.
+ */
+public final class EntityScan implements AutoCloseable {
+    private static final int SLICE_ROWS_MAX = 4_096;
+    private static final int ERROR_CHARS_MAX = 500;
+
+    private final RowCodec codec;
+    private final RowCursor rows;
+
+    /**
+     * The result of one slice.
+     *
+     * @param unreadable the keys of the entities that could not be decoded
+     * @param error why the first of them could not, or empty
+     * @param failure why the scan has ended early, or null
+     */
+    public record Slice(
+            List<String> unreadable,
+            String error,
+            boolean ended,
+            @Nullable TableFailed failure) {}
+
+    EntityScan(RowCodec codec, RowCursor rows) {
+        this.codec = codec;
+        this.rows = rows;
+    }
+
+    /** Decodes at least one entity, if any is left. It may block, and run on any one thread at a time. */
+    public Slice next(BooleanSupplier timeIsUp) {
+        List<String> unreadable = new ArrayList<>(0);
+        String first = "";
+        int count = 0;
+        try {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                String error = whyUnreadable(row);
+                if (error != null) {
+                    first = unreadable.isEmpty() ? error : first;
+                    unreadable.add(new String(row.key(), UTF_8));
+                }
+                if (++count == SLICE_ROWS_MAX || timeIsUp.getAsBoolean()) {
+                    return new Slice(unreadable, first, false, null);
+                }
+            }
+            return new Slice(unreadable, first, true, null);
+        } catch (TableFailed failure) {
+            return new Slice(unreadable, first, true, failure);
+        }
+    }
+
+    private @Nullable String whyUnreadable(Row row) {
+        try {
+            codec.decode(row.value());
+            return null;
+        } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
+            throw fatal;
+        } catch (Throwable thrown) {
+            String text =
+                    thrown instanceof Codec.CodecException ? String.valueOf(thrown.getMessage()) : thrown.toString();
+            return Printable.of(text.replaceAll("\\s+", " "), ERROR_CHARS_MAX);
+        }
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+    }
+
+    @Override
+    public String toString() {
+        return "a scan of entities";
+    }
+}

@@ -1,0 +1,17 @@
+package io.murmuration.core.apply.entities;
+
+/** The cause of a refusal if this release cannot decode a stored entity. */
+public final class UnreadableEntity extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final String key;
+
+    UnreadableEntity(String key, Throwable cause) {
+        super(cause.getMessage(), cause);
+        this.key = key;
+    }
+
+    public String key() {
+        return key;
+    }
+}

@@ -1,0 +1,73 @@
+package io.murmuration.core.apply.entities;
+
+import io.murmuration.core.model.text.Printable;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** What one {@link EntityScan} has found so far. It counts all entities, but keeps few keys. Not thread-safe. */
+public final class UnreadableKeys {
+    /** Bounds the keys of a replica, and so its message to the other members, to 24 KiB of UTF-8. */
+    private static final int CHARS_MAX = 8_192;
+
+    private static final int NAMED_MAX = 5;
+
+    private final Set<String> keys = new LinkedHashSet<>();
+    private final Set<String> unconfirmed;
+    private final List<String> named = new ArrayList<>(0);
+    private int chars;
+    private long count;
+    private String error = "";
+    private boolean ended;
+
+    /** {@code suspects} were unreadable in an earlier state. They count as such until the scan ends without them. */
+    public UnreadableKeys(List<String> suspects) {
+        suspects.forEach(this::keep);
+        unconfirmed = new HashSet<>(keys);
+    }
+
+    public void add(EntityScan.Slice slice) {
+        error = count == 0 ? slice.error() : error;
+        for (String key : slice.unreadable()) {
+            if (count++ < NAMED_MAX) {
+                named.add(Printable.quoted(key));
+            }
+            unconfirmed.remove(key);
+            keep(key);
+        }
+        if (slice.ended() && slice.failure() == null) {
+            ended = true;
+            keys.removeAll(unconfirmed);
+        }
+    }
+
+    private void keep(String key) {
+        if (chars + key.length() < CHARS_MAX && keys.add(key)) {
+            chars += key.length() + 1;
+        }
+    }
+
+    /** The keys that fit the bound, the suspects first. */
+    public List<String> keys() {
+        return List.copyOf(keys);
+    }
+
+    /** The problem and its remedy, or empty if the scan has found nothing. */
+    public String sentence() {
+        return count == 0
+                ? ""
+                : String.format(
+                        Locale.ROOT,
+                        "This release cannot read stored entities (count %,d%s, first %s): %s%s Their commands"
+                                + " and queries fail. Stop the rollout. Roll this node back, or deploy a release"
+                                + " on it that reads them.",
+                        count,
+                        ended ? "" : " so far",
+                        String.join(", ", named),
+                        error,
+                        error.endsWith(".") ? "" : ".");
+    }
+}

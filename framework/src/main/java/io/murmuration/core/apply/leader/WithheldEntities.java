@@ -1,0 +1,46 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.spi.EntityRefused;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The entities that other members cannot read. The leader's dry runs refuse their commands, because such a member could
+ * not apply one, and would serve no entity until it had fetched a snapshot. The refusal is logged, so a report that is
+ * late, doubled or lost cannot make replicas diverge. It holds one bounded report for each member. Not thread-safe.
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+final class WithheldEntities {
+    private record Report(Set<String> keys, long expiresAt) {}
+
+    private final Map<String, Report> reports = new TreeMap<>();
+
+    void reported(String node, List<String> keys, long now) {
+        reports.put(node, new Report(new HashSet<>(keys), Deadline.after(now, MachineRpc.CannotRead.VALID_NANOS)));
+    }
+
+    /** A member that has stopped or was rolled back no longer repeats its report. */
+    void expire(long now) {
+        if (!reports.isEmpty()) {
+            reports.values().removeIf(report -> Deadline.due(report.expiresAt(), now));
+        }
+    }
+
+    /** Throws {@link EntityRefused} if a member cannot read the entity. */
+    void requireReadable(String key) {
+        reports.forEach((node, report) -> {
+            if (report.keys().contains(key)) {
+                String problem = "The entity " + key + " cannot be read by the release on " + node + ".";
+                throw new EntityRefused(
+                        problem + " Roll that node back, or deploy a release on it that reads the entity.",
+                        new Codec.CodecException(problem, null));
+            }
+        });
+    }
+}

@@ -1,0 +1,366 @@
+package io.murmuration.testkit.sim.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StatusPart;
+import io.murmuration.actor.StoreMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.Endpoint;
+import io.murmuration.actor.driver.EntityScans;
+import io.murmuration.actor.driver.MachineDriver;
+import io.murmuration.actor.driver.MemoryBudget;
+import io.murmuration.actor.driver.ReplicaHost;
+import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.MachineSettings;
+import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.KeyTree;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
+
+/** Runs the state machines of a leader and of a follower whose release cannot decode negative entities. */
+final class UnreadableEntitiesTest {
+    private static final UUID ID = new UUID(1, 1);
+    private static final Peer LEADER = new Peer("n1", ID);
+    private static final Peer FOLLOWER = new Peer("n2", ID);
+    private static final long MILLI = 1_000_000;
+    private static final int LENIENT = 0;
+    private static final int STRICT = 1;
+
+    record Value(int number) implements Redeployment.Changing {
+        @Override
+        public boolean isReadableBy(int release) {
+            return release == LENIENT || number >= 0;
+        }
+    }
+
+    /** Repeats itself by a timer. */
+    record Put(String key, int number) implements Command<Void> {}
+
+    private final StateMachine<Entities<Value>> folds = Entities.startingFrom(new Value(0), Put.class, Put::key)
+            .on(
+                    Put.class,
+                    (value, put, meta) ->
+                            Applied.of(new Value(put.number())).schedule("again", Duration.ofSeconds(1), put))
+            .build();
+    private final SimCodec codec = new SimCodec(null, List.of(), true);
+    private final EntityScans followersNode = new EntityScans();
+    private final List<Member> running = new ArrayList<>();
+    private Members members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LATEST);
+    private long now;
+
+    @Test
+    void aReplicaIsReadyBeforeItsScanAndThenNamesTheEntity() {
+        Member follower = follower(STRICT, image(10_000, "k9999"::equals));
+        assertThat(follower.toLog).contains(new LogMessage.MachineReady(10_000));
+        assertThat(followersNode.running()).containsExactly("g");
+
+        pass(30);
+        assertThat(follower.finding()).isEmpty();
+        pass(30);
+
+        assertThat(follower.finding()).contains("(count 1, first \"k9999\")", "Release 1 cannot read");
+        assertThat(followersNode.running()).isEmpty();
+    }
+
+    @Test
+    void theTablesOfANodeTakeTurns() {
+        Image<?> image = image(1, key -> false);
+        IntStream.range(0, 10)
+                .forEach(group -> running.add(new Member("g" + group, FOLLOWER, STRICT, image, followersNode)));
+
+        pass(110);
+
+        assertThat(followersNode.running()).hasSize(5);
+    }
+
+    @Test
+    void theLeaderRefusesOnlyWhatAFollowerCannotRead() {
+        Image<?> image = image(2, "k0"::equals);
+        Member leader = leader(image);
+        follower(STRICT, image);
+        pass(30_000);
+
+        assertThat(leader.decide(put(3, "k0", 1)))
+                .isInstanceOf(Payload.Aborted.class)
+                .asString()
+                .contains("The entity k0 cannot be read by the release on n2.");
+        assertThat(leader.decide(put(3, "k1", 1))).isInstanceOf(Payload.Proposed.class);
+        assertThat(leader.decide(new Entry(new EntryId(3, 1), 5_000, new Payload.Tick())))
+                .isInstanceOfSatisfying(
+                        Payload.Held.class, held -> assertThat(held.hold()).isInstanceOf(ManagedState.SetAside.class));
+    }
+
+    @Test
+    void aReportDoesNotAffectACommittedCommand() {
+        Image<?> image = image(1, key -> true);
+        Member leader = leader(image);
+        follower(STRICT, image);
+        pass(100);
+        assertThat(leader.refuses("k0")).isTrue();
+
+        leader.driver.receive(new MachineMessage.Committed(List.of(put(2, "k0", 7)), false));
+
+        assertThat(leader.core.state().find("k0")).contains(new Value(7));
+    }
+
+    @Test
+    void theLeaderAcceptsTheEntityAgainAfterARollback() {
+        Image<?> image = image(1, key -> true);
+        Member leader = leader(image);
+        Member upgraded = follower(STRICT, image);
+        pass(100);
+        assertThat(leader.refuses("k0")).isTrue();
+
+        upgraded.stop();
+        follower(LENIENT, image);
+        pass(10_000);
+
+        assertThat(leader.refuses("k0")).isFalse();
+    }
+
+    @Test
+    void anEntityBeyondTheBoundIsReportedFromItsFirstFailureOn() {
+        Image<?> image = image(3_000, key -> true);
+        Member leader = leader(image);
+        Member follower = follower(STRICT, image);
+        pass(100);
+        assertThat(follower.finding()).contains("count 3,000,");
+        assertThat(leader.refuses("k999")).isFalse();
+
+        assertThatThrownBy(() ->
+                        follower.driver.receive(new MachineMessage.Committed(List.of(put(3_001, "k999", -1)), false)))
+                .isInstanceOfSatisfying(
+                        FoldFailed.class,
+                        failure -> assertThat(failure.needsSnapshot(folds.options(), members, "n2"))
+                                .isTrue());
+        assertThat(leader.refuses("k999")).isTrue();
+
+        follower.stop();
+        Member downloading = follower(STRICT, null);
+        pass(30_000);
+        assertThat(leader.refuses("k999")).isTrue();
+
+        downloading.driver.receive(new MachineMessage.Restore(downloading.own(image(3_001, key -> true))));
+        pass(30_000);
+        assertThat(leader.refuses("k999")).isTrue();
+    }
+
+    @Test
+    void aSnapshotWithTheRepairedEntityEndsTheReport() {
+        Image<?> image = image(1, key -> true);
+        Member leader = leader(image);
+        Member follower = follower(STRICT, image);
+        pass(100);
+
+        follower.driver.receive(new MachineMessage.Restore(follower.own(image(2, key -> false))));
+        pass(11_000);
+
+        assertThat(follower.finding()).isEmpty();
+        assertThat(leader.refuses("k0")).isFalse();
+    }
+
+    @Test
+    void noReportIsSentWhileAMemberMayRunAnOlderBuild() {
+        members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.PENDING_WORK);
+        Image<?> image = image(1, key -> true);
+        Member leader = leader(image);
+        Member follower = follower(STRICT, image);
+        pass(2_000);
+
+        assertThat(follower.finding()).contains("k0");
+        assertThat(leader.refuses("k0")).isFalse();
+    }
+
+    /** The state after one command for each of the entities k0, k1 and so on. */
+    private Image<?> image(int entities, Predicate<String> negative) {
+        Sessions.Table sessions =
+                new Sessions.Table(List.of(new Snapshot.Session(1, ID, "n1", 1, 0, List.of())), List.of());
+        Machine<?> machine = Machine.restored(
+                new Blueprint<>("g", LEADER, folds, codec, MachineSettings.DEFAULT),
+                new Image<>(EntryId.NONE, members, LogTime.START, 0, 0, sessions, folds.initial()));
+        for (int n = 0; n < entities; n++) {
+            machine.appliedState().fold(put(n + 1L, "k" + n, negative.test("k" + n) ? -1 : 1), null);
+        }
+        return machine.appliedState().image();
+    }
+
+    private Entry put(long index, String key, int number) {
+        return new Entry(
+                new EntryId(index, 1), 1, new Payload.Proposed(1, index, index, codec.encode(new Put(key, number))));
+    }
+
+    private Member leader(Image<?> image) {
+        running.add(new Member("g", LEADER, LENIENT, image, new EntityScans()));
+        return running.get(running.size() - 1);
+    }
+
+    private Member follower(int release, @Nullable Image<?> image) {
+        running.add(new Member("g", FOLLOWER, release, image, followersNode));
+        return running.get(running.size() - 1);
+    }
+
+    private void pass(int millis) {
+        for (long end = now + millis * MILLI; now < end; now += 5 * MILLI) {
+            running.forEach(Member::step);
+        }
+    }
+
+    private final class Member implements ReplicaHost {
+        final Machine<Entities<Value>> core;
+        final MachineDriver driver;
+        final List<LogMessage> toLog = new ArrayList<>();
+        private final Codec release;
+        private final ArrayDeque<MachineMessage> mailbox = new ArrayDeque<>();
+        private long wakeAt = Deadline.NEVER;
+
+        Member(String group, Peer self, int number, @Nullable Image<?> image, EntityScans node) {
+            release = new Redeployment(codec, number);
+            var blueprint = new Blueprint<>(group, self, folds, release, MachineSettings.DEFAULT);
+            core = image == null ? Machine.withoutState(blueprint) : Machine.restored(blueprint, own(image));
+            driver = new MachineDriver(
+                    new ReplicaId(group, ID, self),
+                    core,
+                    new MemoryBudget(Long.MAX_VALUE, () -> now),
+                    node,
+                    this,
+                    Runnable::run,
+                    null);
+            driver.start();
+        }
+
+        /** The same rows, in a table that this release decodes. */
+        @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+        Image<?> own(Image<?> image) {
+            RowTable table = Objects.requireNonNull(RowTable.of(image.state()));
+            List<KeyTree.Node<byte[]>> rows = new ArrayList<>();
+            table.changesAfter(0, row -> rows.add(new KeyTree.Node<>(row.key(), row.value(), 0)));
+            return image.withState(RowTable.empty(release, new Value(0))
+                    .holding(rows, table.rowBytes())
+                    .placedIn(image.state()));
+        }
+
+        void step() {
+            if (Deadline.due(wakeAt, now)) {
+                wakeAt = Deadline.NEVER;
+                mailbox.add(new MachineMessage.Wake());
+            }
+            while (!mailbox.isEmpty()) {
+                driver.receive(mailbox.remove());
+            }
+        }
+
+        void stop() {
+            driver.stop();
+            running.remove(this);
+        }
+
+        String finding() {
+            return Objects.requireNonNull(((StatusPart.OfMachine) driver.status()).table())
+                    .unreadable();
+        }
+
+        /** What this member would log for the entry. */
+        Payload decide(Entry entry) {
+            mailbox.add(new MachineMessage.RunDry(new DryRun(1, List.of(entry), false)));
+            step();
+            return ((LogMessage.DryRunEnded) toLog.remove(toLog.size() - 1))
+                    .result()
+                    .replaced()
+                    .getOrDefault(entry.index(), entry.payload());
+        }
+
+        boolean refuses(String key) {
+            return decide(put(core.applied().index() + 1, key, 1)) instanceof Payload.Aborted;
+        }
+
+        @Override
+        public long nanos() {
+            return now;
+        }
+
+        @Override
+        public long millis() {
+            return 1;
+        }
+
+        @Override
+        public void startTimer(long deadline) {
+            wakeAt = deadline;
+        }
+
+        @Override
+        public void send(Endpoint endpoint, String node, Wire wire) {
+            running.stream()
+                    .filter(member -> member.core.blueprint().self().node().equals(node))
+                    .forEach(member -> member.toMachine(wire));
+        }
+
+        @Override
+        public Logger log() {
+            return NOPLogger.NOP_LOGGER;
+        }
+
+        @Override
+        public void toMachine(MachineMessage message) {
+            mailbox.add(message);
+        }
+
+        @Override
+        public void toLog(LogMessage message) {
+            toLog.add(message);
+        }
+
+        @Override
+        public void toElection(ElectionMessage message) {}
+
+        @Override
+        public void toSnapshots(SnapshotsMessage message) {}
+
+        @Override
+        public void toStore(StoreMessage.Write write) {}
+
+        @Override
+        public void toGateway(GatewayMessage message) {}
+
+        @Override
+        public void toGroup(GroupMessage message) {}
+    }
+}
