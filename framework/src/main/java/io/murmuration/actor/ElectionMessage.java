@@ -7,7 +7,8 @@ import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** The messages of a replica's Election. */
-public sealed interface ElectionMessage permits ElectionMessage.Local, ReplicaRefs, StoreMessage.Written, Wire {
+public sealed interface ElectionMessage
+        permits ElectionMessage.Local, ReplicaRefs, ReplyPath, StoreMessage.Written, Wire {
     /** Messages that never leave the node. */
     sealed interface Local extends ElectionMessage {}
 

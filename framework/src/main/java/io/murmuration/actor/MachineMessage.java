@@ -21,7 +21,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of a replica's Machine. */
-public sealed interface MachineMessage permits MachineMessage.Local, ReplicaRefs, SnapshotsMessage.ToMachine, Wire {
+public sealed interface MachineMessage
+        permits MachineMessage.Local, ReplicaRefs, ReplyPath, SnapshotsMessage.ToMachine, Wire {
     /** Messages that never leave the node. */
     sealed interface Local extends MachineMessage {}
 

@@ -6,8 +6,12 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.Effect;
+import io.murmuration.core.client.Relay;
+import io.murmuration.core.client.RouteFinder;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.RouteProbe;
+import io.murmuration.core.model.time.Deadline;
 import io.murmuration.spi.Ancestry;
 import java.util.List;
 import java.util.UUID;
@@ -55,6 +59,8 @@ public final class ClientDriver implements Effect.Port {
     private final Client core;
     private final Host host;
     private final WakeTimer timer;
+    private final RouteFinder routes;
+    private final Relay relay;
     private @Nullable UUID id;
     private @Nullable Observer observer;
     private boolean replicaUp;
@@ -66,6 +72,21 @@ public final class ClientDriver implements Effect.Port {
         this.core = core;
         this.host = host;
         this.timer = new WakeTimer(host);
+        Relay.Port network = new Network();
+        this.routes = new RouteFinder(core, network);
+        this.relay = new Relay(core, network);
+    }
+
+    private final class Network implements Relay.Port {
+        @Override
+        public void toGateway(String other, ClientRpc message) {
+            host.send(Endpoint.GATEWAY, other, wire(message));
+        }
+
+        @Override
+        public void toLog(String other, ClientRpc.Relayed request) {
+            host.send(Endpoint.LOG, other, wire(request));
+        }
     }
 
     /** Sets the only observer. */
@@ -110,7 +131,7 @@ public final class ClientDriver implements Effect.Port {
 
     /** Called after a batch of {@link #perform} calls. */
     public void updateTimer() {
-        timer.ensure(core.wakeAt());
+        timer.ensure(Deadline.earlier(core.wakeAt(), routes.wakeAt()));
     }
 
     private List<Effect> decide(GatewayMessage message, long now) {
@@ -120,13 +141,15 @@ public final class ClientDriver implements Effect.Port {
             return core.flush(now);
         } else if (message instanceof GatewayMessage.Wake) {
             timer.fired();
+            perform(routes.wake(now));
             return core.wake(now);
         } else if (message instanceof GatewayMessage.Task m) {
             m.action().run();
             return List.of();
         } else if (message instanceof GatewayMessage.LeaderIs m) {
             // The last message of a stopped election may arrive after ReplicaDown, and nothing would correct it.
-            return replicaUp ? core.leaderIs(m.term(), m.leader(), now) : List.of();
+            perform(replicaUp ? core.leaderIs(m.term(), m.leader(), now) : List.of());
+            return routes.leaderChanged(now);
         } else if (message instanceof GatewayMessage.MembersAre m) {
             return core.membersAre(m.members(), m.voter(), now);
         } else if (message instanceof GatewayMessage.AskThese m) {
@@ -160,7 +183,21 @@ public final class ClientDriver implements Effect.Port {
             return List.of();
         }
         host.accepted(wire);
-        return core.received(wire.from().node(), rpc, now);
+        RouteProbe probe = RouteProbe.in(rpc);
+        if (probe != null && probe.path().get(0).equals(node)) {
+            return routes.returned(probe, now);
+        } else if (probe != null) {
+            relay.probe(probe);
+        } else if (rpc instanceof ClientRpc.Relayed relayed) {
+            List<String> path = relayed.path();
+            if (path.get(path.size() - 1).equals(node)) {
+                return core.received(path.get(0), relayed.message(), now);
+            }
+            relay.forward(relayed);
+        } else if (!relay.forwardsAnswer(wire.from().node(), rpc)) {
+            return core.received(wire.from().node(), rpc, now);
+        }
+        return List.of();
     }
 
     /** Returns whether this id replaces that of another group of the same name. */
@@ -172,20 +209,30 @@ public final class ClientDriver implements Effect.Port {
 
     @Override
     public void send(Effect.Send send) {
-        Wire wire = new Wire(id, new Peer(node, send.rpc().gatewayId()), send.rpc());
         if (replicaUp && send.node().equals(node)) {
-            host.toLog(wire);
+            host.toLog(wire(send.rpc()));
         } else {
-            host.send(Endpoint.LOG, send.node(), wire);
+            request(Endpoint.LOG, send.node(), send.rpc());
         }
     }
 
     @Override
     public void sendQuery(Effect.SendQuery send) {
-        host.send(
-                Endpoint.GATEWAY,
-                send.node(),
-                new Wire(id, new Peer(node, send.rpc().gatewayId()), send.rpc()));
+        request(Endpoint.GATEWAY, send.node(), send.rpc());
+    }
+
+    /** Each copy takes one path only, because its refusal promises that it was not appended. */
+    private void request(Endpoint endpoint, String target, ClientRpc request) {
+        if (routes.isIdle()) {
+            routes.watch(host.nanos());
+        }
+        if (!routes.relays(target, request)) {
+            host.send(endpoint, target, wire(request));
+        }
+    }
+
+    private Wire wire(ClientRpc message) {
+        return new Wire(id, new Peer(node, message.gatewayId()), message);
     }
 
     @Override
@@ -205,6 +252,7 @@ public final class ClientDriver implements Effect.Port {
 
     @Override
     public void fail(Effect.Fail fail) {
+        routes.failed(fail.failure());
         host.fail(fail);
     }
 

@@ -5,6 +5,7 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.ReplyPath;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
@@ -43,6 +44,7 @@ public final class ElectionDriver implements Effect.Port {
     private final ReplicaId replica;
     private final Election core;
     private final ReplicaHost host;
+    private final ReplySender replies;
     private final FailureDetector detector;
     private final WakeTimer timer;
     /** When each node last sent a message, for the status only. At most {@link #SENDERS_MAX}. */
@@ -59,6 +61,7 @@ public final class ElectionDriver implements Effect.Port {
         this.replica = replica;
         this.core = core;
         this.host = host;
+        this.replies = new ReplySender(replica, host);
         this.detector = detector;
         this.timer = new WakeTimer(host, electionTimeout.toNanos());
     }
@@ -112,6 +115,9 @@ public final class ElectionDriver implements Effect.Port {
         } else if (message instanceof ElectionMessage.SuspendLease m) {
             core.suspendLease(m.term(), m.suspended());
             return List.of();
+        } else if (message instanceof ReplyPath m) {
+            replies.update(m);
+            return List.of();
         } else if (message instanceof ElectionMessage.Retire) {
             return core.retire(now);
         } else if (message instanceof ElectionMessage.Silent m) {
@@ -164,7 +170,7 @@ public final class ElectionDriver implements Effect.Port {
 
     @Override
     public void answer(String node, ClientRpc message) {
-        replica.reply(host, node, message);
+        replies.send(node, message);
     }
 
     @Override

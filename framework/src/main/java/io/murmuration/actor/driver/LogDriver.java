@@ -13,6 +13,7 @@ import io.murmuration.core.log.Port;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
 import java.util.List;
 
@@ -21,6 +22,7 @@ public final class LogDriver {
     private final ReplicaId replica;
     private final ReplicatedLog core;
     private final ReplicaHost host;
+    private final ReplySender replies;
     private final Port port;
     private final WakeTimer timer;
     private final MemoryBudget budget;
@@ -32,7 +34,8 @@ public final class LogDriver {
         this.replica = replica;
         this.core = core;
         this.host = host;
-        this.port = new LogRouter(replica, core, host);
+        this.replies = new ReplySender(replica, host);
+        this.port = new LogRouter(replica, core, host, replies);
         this.timer = new WakeTimer(host);
         this.budget = budget;
         this.memory = budget.join();
@@ -122,7 +125,16 @@ public final class LogDriver {
         host.accepted(wire);
         if (wire.body() instanceof LogRpc rpc) {
             return core.receive(wire.from(), rpc, now);
-        } else if (wire.body() instanceof ClientRpc.Propose rpc) {
+        } else if (wire.body() instanceof ClientRpc.Relayed relayed) {
+            Peer client = new Peer(relayed.path().get(0), relayed.gatewayId());
+            return fromClient(new Wire(wire.group(), client, relayed.message()), relayed.wayBack(), now);
+        }
+        return fromClient(wire, List.of(), now);
+    }
+
+    private List<Effect> fromClient(Wire wire, List<String> wayBack, long now) {
+        replies.requested(wire.from().node(), wayBack);
+        if (wire.body() instanceof ClientRpc.Propose rpc) {
             return core.propose(wire.from(), rpc, moment(now));
         } else if (wire.body() instanceof ClientRpc.ReadIndex rpc) {
             return core.readIndex(wire.from(), rpc, now);

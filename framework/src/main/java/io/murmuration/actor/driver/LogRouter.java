@@ -21,14 +21,16 @@ final class LogRouter implements Port {
     private final ReplicaId replica;
     private final ReplicatedLog core;
     private final ReplicaHost host;
+    private final ReplySender replies;
     private Members announced = Members.NONE;
     private int announcedLevel = FeatureLevel.BASE;
     private int machineVersion;
 
-    LogRouter(ReplicaId replica, ReplicatedLog core, ReplicaHost host) {
+    LogRouter(ReplicaId replica, ReplicatedLog core, ReplicaHost host, ReplySender replies) {
         this.replica = replica;
         this.core = core;
         this.host = host;
+        this.replies = replies;
     }
 
     @Override
@@ -38,7 +40,7 @@ final class LogRouter implements Port {
 
     @Override
     public void answer(Effect.Answer effect) {
-        replica.reply(host, effect.node(), effect.message());
+        replies.send(effect.node(), effect.message());
     }
 
     @Override

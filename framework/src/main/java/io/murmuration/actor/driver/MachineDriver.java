@@ -3,6 +3,7 @@ package io.murmuration.actor.driver;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.ReplyPath;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.TableView;
@@ -39,6 +40,7 @@ public final class MachineDriver implements Port {
     private final ReplicaId replica;
     private final Machine<?> core;
     private final ReplicaHost host;
+    private final ReplySender replies;
     private final MemoryBudget.Part memory;
     private final Executor background;
     private final Executor prompt;
@@ -92,6 +94,7 @@ public final class MachineDriver implements Port {
         this.replica = replica;
         this.core = core;
         this.host = host;
+        this.replies = new ReplySender(replica, host);
         this.memory = budget.join();
     }
 
@@ -180,6 +183,9 @@ public final class MachineDriver implements Port {
             return core.read(m.index(), m.reader());
         } else if (message instanceof MachineMessage.Watch m) {
             return core.watches().ask(m.question());
+        } else if (message instanceof ReplyPath m) {
+            replies.update(m);
+            return List.of();
         } else if (message instanceof MachineMessage.HealthProbe) {
             return core.pulse();
         } else if (message instanceof Wire wire) {
@@ -267,7 +273,7 @@ public final class MachineDriver implements Port {
 
     @Override
     public void answer(String node, ClientRpc message) {
-        replica.reply(host, node, message);
+        replies.send(node, message);
     }
 
     @Override

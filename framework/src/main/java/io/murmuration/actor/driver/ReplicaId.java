@@ -1,7 +1,6 @@
 package io.murmuration.actor.driver;
 
 import io.murmuration.actor.Wire;
-import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -22,15 +21,6 @@ public record ReplicaId(String group, UUID id, Peer self) {
     /** Whether a message belongs to this group, and not to another one of the same name. */
     boolean owns(Wire wire) {
         return id.equals(wire.group());
-    }
-
-    /** Sends a reply to the gateway of a node, which may be this one. */
-    void reply(ReplicaHost host, String node, ClientRpc message) {
-        if (node.equals(self.node())) {
-            host.toGateway(wire(message));
-        } else {
-            host.send(Endpoint.GATEWAY, node, wire(message));
-        }
     }
 
     /** Sends a message to the state machines of the other members. */

@@ -18,12 +18,15 @@ import io.murmuration.core.model.ClientRpc.ReadReady;
 import io.murmuration.core.model.ClientRpc.ReadRefused;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Refused;
+import io.murmuration.core.model.ClientRpc.Relayed;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Rpc;
 import java.util.List;
 
 /** The binary formats of Gateways' requests and their responses. Each message begins with the Gateway's instance id. */
 final class ClientFormats {
+    private static final String RELAYED = "cy";
+
     private static final int REPLIED = 1;
     private static final int DECLINED = 2;
     private static final int UNENCODABLE = 3;
@@ -68,7 +71,27 @@ final class ClientFormats {
                 client("ci", IsAt.class, (out, it) -> out.text(it.address()), in -> new IsAt(in.uuid(), in.text())),
                 client("cx", QueryRefused.class, ClientFormats::write, ClientFormats::queryRefused),
                 client("co", 2, Control.class, AdminFormats::write, AdminFormats::control),
-                client("cd", 2, ControlReply.class, AdminFormats::write, AdminFormats::controlReply));
+                client("cd", 2, ControlReply.class, AdminFormats::write, AdminFormats::controlReply),
+                Format.first(RELAYED, Relayed.class, ClientFormats::write, ClientFormats::relayed));
+    }
+
+    /** The path, and then the manifest, version and fields of the message inside. */
+    private static void write(BinaryOutput out, Relayed relayed) {
+        Format<? extends Rpc> format = WireSerializer.FORMATS.of(relayed.message());
+        out.list(relayed.path(), BinaryOutput::text);
+        out.text(format.manifest());
+        out.octet(format.versionFor(relayed.message()));
+        format.write(out, relayed.message());
+    }
+
+    private static Relayed relayed(BinaryInput in) {
+        List<String> path = in.list(BinaryInput::text);
+        String manifest = in.text();
+        Format<? extends Rpc> format = WireSerializer.FORMATS.read(manifest, in);
+        if (manifest.equals(RELAYED) || !ClientRpc.class.isAssignableFrom(format.type())) {
+            throw new MalformedException("A message of manifest \"" + manifest + "\" cannot be relayed.");
+        }
+        return new Relayed(path, (ClientRpc) format.reader().read(in));
     }
 
     private static <T extends ClientRpc> Format<T> client(

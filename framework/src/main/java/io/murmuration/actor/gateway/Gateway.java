@@ -517,7 +517,11 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements C
 
     private Behavior<GatewayMessage> drive(GatewayMessage message) {
         answered = 0;
+        boolean forwarded = client.forwardsQueries();
         driver.receive(message);
+        if (!forwarded) {
+            passOnQueries();
+        }
         answering(answered);
         completions.tell();
         return this;

@@ -109,6 +109,7 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
     private final Waiters core;
     private final AtomicLong costNanos = new AtomicLong();
     private boolean replicaUp;
+    private boolean forwards;
     private boolean closed;
     private long timerAt = Deadline.NEVER;
 
@@ -189,11 +190,13 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
 
     @Override
     public void received(GatewayMessage message) {
+        if (forwards != client.forwardsQueries()) {
+            forwards = !forwards;
+            core.voterIs(!forwards);
+            step();
+        }
         if (message instanceof GatewayMessage.ReplicaDown) {
             replicaIs(false);
-        } else if (message instanceof GatewayMessage.MembersAre news) {
-            core.voterIs(news.voter());
-            step();
         } else if (message instanceof GatewayMessage.LeaderIs) {
             announcedTo = null;
             core.leaderChanged(nanos());

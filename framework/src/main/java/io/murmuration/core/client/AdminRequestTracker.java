@@ -148,6 +148,13 @@ final class AdminRequestTracker {
         search.answeredBy(from);
     }
 
+    /** When the oldest request was submitted. */
+    long waitingSince() {
+        return open.isEmpty()
+                ? Deadline.NEVER
+                : open.firstEntry().getValue().request.askedAt();
+    }
+
     long wakeAt() {
         long at = Deadline.NEVER;
         if (open.isEmpty()) {

@@ -7,9 +7,11 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,7 @@ public final class Client {
     private final RandomGenerator random;
     private final AdminRequestTracker adminRequests;
     private final String group;
-    /** Created on the first remote query. Only a node that is not a voter sends those. */
+    /** Created on the first remote query. A voter sends those only while it {@link #forwardsQueries}. */
     private @Nullable QueryTracker queries;
 
     private List<String> nodes;
@@ -119,15 +121,15 @@ public final class Client {
         if (queries != null) {
             List<String> others =
                     nodes.stream().filter(name -> !name.equals(settings.node())).toList();
-            queries.nodes(voter || others.isEmpty() ? nodes : others);
-            String leader = search.elected();
+            queries.nodes(!forwardsQueries() || others.isEmpty() ? nodes : others);
+            String leader = search.relayed() == null ? search.elected() : search.relayed();
             queries.prefer(settings.node().equals(leader) ? null : leader);
         }
     }
 
-    /** {@return whether this node's replica is not a voter, so that its typed queries belong on other nodes} */
+    /** {@return whether this node's replica may receive no entries, so that its typed queries belong on other nodes} */
     public boolean forwardsQueries() {
-        return !voter;
+        return !voter || search.relayed() != null;
     }
 
     /**
@@ -181,7 +183,8 @@ public final class Client {
         if (node.equals(search.node())) {
             search.silent();
         }
-        if (queries != null) {
+        // A firewall that rejects connections looks like an ended process.
+        if (queries != null && !node.equals(search.relayed())) {
             queries.gone(node, now);
         }
         return proceed(now, new ArrayList<>());
@@ -362,6 +365,62 @@ public final class Client {
     public ClientView view(long now) {
         return ClientView.of(commands.open(), search, settings.bytesMax(), now);
     }
+
+    // ---- for RouteFinder and Relay
+
+    ClientSettings settings() {
+        return settings;
+    }
+
+    LeaderSearch search() {
+        return search;
+    }
+
+    boolean isClosed() {
+        return closed != null;
+    }
+
+    /** The other members, including a leader that this node's configuration lacks. */
+    List<String> peers() {
+        return Stream.concat(nodes.stream(), Stream.of(search.node(), search.elected()))
+                .filter(name -> name != null && !name.equals(settings.node()))
+                .distinct()
+                .toList();
+    }
+
+    /** Since when the oldest request has been waiting for another node, or {@link Deadline#NEVER}. */
+    long waitingSince() {
+        PendingCommand command = commands.open().oldest();
+        long since = Deadline.earlier(reads.waitingSince(), adminRequests.waitingSince());
+        since = command == null ? since : Deadline.earlier(since, command.request.askedAt());
+        return queries == null ? since : Deadline.earlier(since, queries.waitingSince());
+    }
+
+    /** Requests for this leader take a new path through other members; null if none do any more. */
+    List<Effect> relayTo(@Nullable String leader, long now) {
+        search.relayTo(leader);
+        aimQueries();
+        if (queries != null && leader != null) {
+            queries.pathChanged(leader);
+        }
+        return proceed(now, new ArrayList<>());
+    }
+
+    /** A node has answered a probe as the leader. */
+    List<Effect> leaderAnswers(String leader, long now) {
+        search.found(leader);
+        return proceed(now, new ArrayList<>());
+    }
+
+    /** Only the leader and these members have shown that they can answer this node's queries. */
+    List<Effect> onlyReaches(String leader, Set<String> members, long now) {
+        if (queries != null) {
+            queries.onlyReaches(leader, members, now);
+        }
+        return proceed(now, new ArrayList<>());
+    }
+
+    // ---- bookkeeping
 
     private boolean admit(Request request, List<Effect> out) {
         if (closed == null) {

@@ -209,6 +209,11 @@ final class ErrorMessages {
                 millis(now - request.askedAt()));
     }
 
+    static String cutOff(String group, String leader) {
+        return "This node's link to " + leader + ", the leader of group " + group + ", is down, so its replica receives"
+                + " no entries. Use a query instead of a read function, or read on another node.";
+    }
+
     private static String nodes(Set<String> asked) {
         return asked.isEmpty() ? "none" : String.join(", ", asked);
     }

@@ -37,6 +37,9 @@ final class LeaderSearch {
     /** The latest node that did not answer. It is skipped until it answers or the others have been tried. */
     private @Nullable String silent;
 
+    /** The leader that is reached through other members, or null. Probes notice its failure, so timeouts need not. */
+    private @Nullable String relayed;
+
     LeaderSearch(ClientSettings settings) {
         members = settings.members();
         pauseNanos = settings.tNanos() / 10;
@@ -58,6 +61,33 @@ final class LeaderSearch {
     @Nullable
     String elected() {
         return elected;
+    }
+
+    /** The term that this node's Election last reported. */
+    long term() {
+        return term;
+    }
+
+    @Nullable
+    String relayed() {
+        return relayed;
+    }
+
+    /** The path to a leader has changed. Pending requests are resent, so that later ones cannot overtake them. */
+    void relayTo(@Nullable String leader) {
+        if (leader != null) {
+            turnTo(leader, true);
+        } else if (node.equals(relayed)) {
+            turns++;
+        }
+        relayed = leader;
+    }
+
+    /** Records that a node has answered a probe as the leader. */
+    void found(String leader) {
+        if (!known || !leader.equals(node)) {
+            turnTo(leader, true);
+        }
     }
 
     /** A counter that changes whenever all pending requests must be resent. */
@@ -156,7 +186,7 @@ final class LeaderSearch {
 
     /** Handles a timeout of the target. */
     void silent() {
-        if (!node.equals(elected)) {
+        if (!node.equals(elected) && !node.equals(relayed)) {
             silent = node;
             rotate();
         }

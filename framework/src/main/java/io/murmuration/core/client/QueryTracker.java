@@ -370,6 +370,34 @@ final class QueryTracker {
         resend(asked -> node.equals(asked.node));
     }
 
+    /** Sends the queries that wait for this node again, and to it first. */
+    void pathChanged(String node) {
+        avoided.remove(node);
+        resend(asked -> node.equals(asked.node));
+        for (Asked asked : open.values()) {
+            asked.node = asked.waiting ? asked.node : null;
+        }
+    }
+
+    /** Skips all other nodes, instead of waiting for each of them in turn. */
+    void onlyReaches(String leader, Set<String> members, long now) {
+        avoided.remove(leader);
+        for (String node : nodes) {
+            if (!node.equals(leader) && !members.contains(node)) {
+                gone(node, now);
+            }
+        }
+    }
+
+    /** Since when the oldest answer has been due. For a long poll, that can be in the future. */
+    long waitingSince() {
+        long since = Deadline.NEVER;
+        for (Asked asked : open.values()) {
+            since = Deadline.earlier(since, asked.request.askedAt() + (asked.hold == null ? 0 : asked.hold.toNanos()));
+        }
+        return since;
+    }
+
     private void resend(Predicate<Asked> which) {
         for (Asked asked : List.copyOf(timers)) {
             if (asked.waiting && which.test(asked)) {

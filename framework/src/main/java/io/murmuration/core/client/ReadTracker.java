@@ -94,7 +94,12 @@ final class ReadTracker {
     // ---- requests
 
     void read(Request request, List<Effect> out) {
-        if (admit(request, out)) {
+        String leader = search.relayed();
+        if (leader != null && readsWithMachine >= READS_MAX / 2) {
+            // These stay with the Machine until the link is back, and must leave room for local reads.
+            out.add(new Effect.Fail(
+                    request.number(), Failure.NO_LEADER, ErrorMessages.cutOff(settings.group(), leader)));
+        } else if (admit(request, out)) {
             Read read = new Read(request, false);
             add(read);
             read.unconfirmed = unconfirmed.add(read);
@@ -294,6 +299,12 @@ final class ReadTracker {
     }
 
     // ---- timers
+
+    /** When the oldest read that waits for a leader was submitted. */
+    long waitingSince() {
+        Link<Read> first = unconfirmed.first();
+        return first == null || !running ? Deadline.NEVER : first.what.request.askedAt();
+    }
 
     long wakeAt() {
         long at = deadlines.at();

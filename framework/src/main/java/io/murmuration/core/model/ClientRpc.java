@@ -1,7 +1,10 @@
 package io.murmuration.core.model;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -271,4 +274,40 @@ public sealed interface ClientRpc extends Rpc {
      *     that term
      */
     record ControlReply(UUID gatewayId, long id, AdminResponse response, long term) implements ClientRpc {}
+
+    /**
+     * A request or response that travels through other members' Gateways, because the link between its ends is down.
+     * Sent only on a path on which a {@link RouteProbe} has returned.
+     *
+     * @param path the sender, the relays and the receiver
+     */
+    record Relayed(List<String> path, ClientRpc message) implements ClientRpc {
+        public Relayed {
+            path = List.copyOf(path);
+            if (!isPath(path)) {
+                throw new IllegalArgumentException("A path needs two or more nodes and no loop, but is " + path + ".");
+            }
+        }
+
+        static boolean isPath(List<String> nodes) {
+            return nodes.size() >= 2 && Set.copyOf(nodes).size() == nodes.size();
+        }
+
+        /** {@return the message inside, or the given one if it is not relayed} */
+        public static Rpc unwrap(Rpc body) {
+            return body instanceof Relayed relayed ? relayed.message() : body;
+        }
+
+        @Override
+        public UUID gatewayId() {
+            return message.gatewayId();
+        }
+
+        /** {@return the path of a response} */
+        public List<String> wayBack() {
+            List<String> back = new ArrayList<>(path);
+            Collections.reverse(back);
+            return List.copyOf(back);
+        }
+    }
 }

@@ -94,7 +94,7 @@ public final class Waiters {
         local.replicaIs(up);
     }
 
-    /** A replica that is not a voter may never apply another entry. */
+    /** A replica that is not a voter, or is cut off from its leader, may never apply another entry. */
     public void voterIs(boolean votes) {
         voter = votes;
     }

@@ -31,6 +31,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.RestorePoint;
+import io.murmuration.core.model.RouteProbe;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
@@ -256,6 +257,9 @@ public final class WireSamples {
         bodies.put(
                 "QueryRefused",
                 new ClientRpc.QueryRefused(GATEWAY_ID, 7, Refusal.CLOSED, "The replica is being started."));
+        List<String> path = List.of("n1", "knoten-ß", "n2");
+        bodies.put("Relayed", new ClientRpc.Relayed(path, new ClientRpc.Open(GATEWAY_ID, 3)));
+        bodies.put("Answer with a route probe", new RouteProbe(path, 2, -5, 7).wrapped());
         bodies.put("IsAt", new ClientRpc.IsAt(GATEWAY_ID, "10.0.0.9:25520"));
         bodies.put("Answer", new ClientRpc.Answer(GATEWAY_ID, 6, 18, new Reply.Replied(ADD)));
         List<String> nodes = List.of("n4", "knoten-ß");

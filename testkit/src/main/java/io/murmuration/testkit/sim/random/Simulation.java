@@ -327,7 +327,7 @@ public final class Simulation {
         add(at, receiver, Event.ANY_INSTANCE, sender, to, message);
         long again = network.secondArrival(at);
         // Pekko delivers at most once. Only that allows a refused proposal to be reported as not applied.
-        boolean doubles = !(message.body() instanceof ClientRpc.Propose);
+        boolean doubles = !(ClientRpc.Relayed.unwrap(message.body()) instanceof ClientRpc.Propose);
         if (again != SimNetwork.LOST && doubles) {
             add(again, receiver, Event.ANY_INSTANCE, sender, to, message);
         }

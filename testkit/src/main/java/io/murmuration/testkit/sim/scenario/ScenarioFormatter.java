@@ -11,6 +11,7 @@ import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.RouteProbe;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.testkit.sim.node.EventFormatter;
@@ -144,6 +145,13 @@ final class ScenarioFormatter {
     }
 
     private String client(ClientRpc rpc) {
+        RouteProbe probe = RouteProbe.in(rpc);
+        if (probe != null) {
+            return "route " + String.join(">", probe.path()) + (probe.term() == 0 ? "?" : " reaches the leader");
+        }
+        if (rpc instanceof ClientRpc.Relayed relayed) {
+            return "relayed " + String.join(">", relayed.path()) + ": " + client(relayed.message());
+        }
         if (rpc instanceof ClientRpc.Open) {
             return "open a session";
         }

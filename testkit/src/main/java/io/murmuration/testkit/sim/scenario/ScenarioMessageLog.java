@@ -4,6 +4,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.RouteProbe;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.testkit.sim.node.ActorKind;
@@ -45,10 +46,16 @@ final class ScenarioMessageLog {
         }
     }
 
-    /** Omits bootstrap messages, heartbeats of a known leader, empty appends, and repetitions within a term. */
+    /**
+     * Omits bootstrap messages, route probes, heartbeats of a known leader, empty appends, and repetitions within a
+     * term.
+     */
     private boolean isNotable(Envelope envelope, Rpc body, boolean arrives) {
         String route = envelope.from().name() + ">" + envelope.to().name() + ">" + arrives;
         if (envelope.actor() == ActorKind.GROUP) {
+            return false;
+        }
+        if (RouteProbe.in(body) != null) {
             return false;
         }
         if (body instanceof ElectionRpc.Heartbeat beat) {

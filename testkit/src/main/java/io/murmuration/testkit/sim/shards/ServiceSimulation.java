@@ -326,7 +326,7 @@ public final class ServiceSimulation implements Environment {
             add(at, receiver, Event.ANY_INSTANCE, node.name(), to, message);
             long again = network.secondArrival(at);
             // Pekko delivers at most once. Only that allows a refused proposal to be reported as not applied.
-            if (again != SimNetwork.LOST && !(message.body() instanceof ClientRpc.Propose)) {
+            if (again != SimNetwork.LOST && !(ClientRpc.Relayed.unwrap(message.body()) instanceof ClientRpc.Propose)) {
                 add(again, receiver, Event.ANY_INSTANCE, node.name(), to, message);
             }
         }
