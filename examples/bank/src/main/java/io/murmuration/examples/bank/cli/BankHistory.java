@@ -52,9 +52,9 @@ record BankHistory(String header, List<String> formerHeaders, List<String> witne
 
     private static NodeView view(Connection connection) throws InterruptedException {
         long deadline = System.nanoTime() + connection.timeout().toNanos();
-        while (System.nanoTime() < deadline) {
+        for (int round = 1; System.nanoTime() < deadline; round++) {
             for (URI url : connection.urls()) {
-                Optional<NodeView> view = NodeView.of(url, Duration.ofSeconds(1))
+                Optional<NodeView> view = NodeView.of(url, Duration.ofSeconds(round == 1 ? 1 : 4))
                         .filter(node -> node.isSharded()
                                 || (!node.groupId().isEmpty()
                                         && !node.replicaRole().isHalted()));

@@ -81,11 +81,15 @@ public final class BankClient implements AutoCloseable {
         boolean unknown = false;
         String why = "no node was contacted";
         int tries = 0;
+        int timeouts = 0;
         long remaining = timeout.toNanos();
         while (remaining > 0) {
             int target = targets.take();
-            Duration limit = remaining < tryTimeout.toNanos() ? Duration.ofNanos(remaining) : tryTimeout;
-            Reply reply = attempt(target, call, limit);
+            long began = System.nanoTime();
+            long limit = Math.min(remaining, tryTimeout.toNanos() << Math.max(0, timeouts - 1));
+            Reply reply = attempt(target, call, Duration.ofNanos(limit));
+            // One node may hang. If more time out, the bank is slow, and short attempts would only add to its load.
+            timeouts += System.nanoTime() - began >= limit ? 1 : 0;
             boolean answered = reply instanceof Reply.Answered;
             targets.gave(target, answered);
             if (reply instanceof Reply.Answered) {

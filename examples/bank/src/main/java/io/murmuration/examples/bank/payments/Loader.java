@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -26,17 +27,23 @@ import org.jspecify.annotations.Nullable;
  * decides it, so none is executed twice, whatever fails in between.
  */
 public final class Loader {
+    /** Ends the retries of a payment long before later ones make the bank forget its id. */
+    private static final int TIMEOUTS_MAX = 6;
+
     private final BankClient client;
     private final int inFlight;
     private final Duration deadline;
     private volatile boolean stopped;
+
+    /** Counts the calls that the bank has decided. */
+    private final AtomicLong decided = new AtomicLong();
 
     /**
      * Creates a loader.
      *
      * @param client the client that sends the payments
      * @param inFlight the number of concurrent payments
-     * @param deadline how long each payment is retried
+     * @param deadline how long a payment is retried while the bank decides no other
      */
     public Loader(BankClient client, int inFlight, Duration deadline) {
         this.client = client;
@@ -109,7 +116,7 @@ public final class Loader {
             if (id == null || stopped) {
                 return false;
             }
-            Reply reply = client.send(Call.open(id), deadline);
+            Reply reply = whileSlow(true, () -> client.send(Call.open(id), deadline));
             synchronized (failed) {
                 if (reply instanceof Reply.Answered answered && answered.carriedOut()) {
                     opened.accept(id, answered.body());
@@ -117,8 +124,12 @@ public final class Loader {
                     failed.add(id);
                 }
             }
-            return true;
+            // The other accounts would each wait as long.
+            return reply instanceof Reply.Answered;
         });
+        if (!failed.isEmpty()) {
+            ids.forEachRemaining(failed::add);
+        }
         return failed.size();
     }
 
@@ -187,7 +198,7 @@ public final class Loader {
      * @throws InterruptedException if the thread is interrupted
      */
     public Outcome carryOut(Row row) throws InterruptedException {
-        Reply reply = client.sendAndSettle(Call.payment(row), deadline);
+        Reply reply = whileSlow(false, () -> client.sendAndSettle(Call.payment(row), deadline));
         if (reply instanceof Reply.Answered answered) {
             if (answered.code().equals(Refusal.IDEMPOTENCY_CONFLICT.code())) {
                 String why = "the id " + row.id() + " was used for another payment";
@@ -204,6 +215,33 @@ public final class Loader {
         return reply instanceof Reply.NotApplied notApplied
                 ? new Outcome(row, Kind.NOT_APPLIED, 0, notApplied.why(), nothing)
                 : new Outcome(row, Kind.UNKNOWN, 0, ((Reply.Unknown) reply).why(), nothing);
+    }
+
+    private interface Attempt {
+        Reply send() throws InterruptedException;
+    }
+
+    /**
+     * Repeats a call that has timed out if others were decided meanwhile, because the bank is then slow but not down.
+     * Accounts are opened first, when nodes are at their slowest, so it then suffices that a node has accepted the
+     * call.
+     */
+    private Reply whileSlow(boolean opens, Attempt attempt) throws InterruptedException {
+        Reply failure = null;
+        for (int timeouts = 1; ; timeouts++) {
+            long before = decided.get();
+            Reply reply = attempt.send();
+            if (reply instanceof Reply.Answered) {
+                decided.incrementAndGet();
+                return reply;
+            }
+            // A later refusal does not show that an earlier attempt had no effect.
+            failure = failure instanceof Reply.Unknown ? failure : reply;
+            boolean slow = decided.get() != before || (opens && failure instanceof Reply.Unknown);
+            if (stopped || timeouts == TIMEOUTS_MAX || !slow) {
+                return failure;
+            }
+        }
     }
 
     /** One step of a worker; false when there is nothing left. */

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.murmuration.examples.bank.payments.Loader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,6 +14,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -163,5 +165,25 @@ class BankClientTest {
         exchange.sendResponseHeaders(script.isEmpty() ? 500 : script.poll(), body.length);
         exchange.getResponseBody().write(body);
         exchange.close();
+    }
+
+    @Test
+    void aLoadKeepsOpeningAccountsAtABankThatIsSlow() throws Exception {
+        // The client's backoff allows at most seven attempts before its timeout.
+        script.addAll(Collections.nCopies(8, 504));
+        script.addAll(Collections.nCopies(8, 200));
+
+        try (BankClient client = new BankClient(List.of(url()), TRY)) {
+            assertThat(new Loader(client, 1, Duration.ofMillis(550)).open(List.of("a", "b")))
+                    .isZero();
+        }
+    }
+
+    @Test
+    void aLoadCountsAllAccountsAsUnopenedIfTheBankIsDown() throws Exception {
+        try (BankClient client = new BankClient(List.of(closed()), TRY)) {
+            assertThat(new Loader(client, 1, Duration.ofMillis(100)).open(Collections.nCopies(5_000, "a")))
+                    .isEqualTo(5_000);
+        }
     }
 }
