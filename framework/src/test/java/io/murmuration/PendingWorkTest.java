@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -252,4 +253,46 @@ class PendingWorkTest {
         up.set(true);
         await().atMost(Duration.ofMinutes(8)).until(() -> received.size() == 101_000);
     }
+
+    @Test
+    void blockedHandlersAreBoundedAndWaitingEffectsLoseNoAttempt() {
+        Semaphore database = new Semaphore(0);
+        AtomicInteger calls = new AtomicInteger();
+        Set<String> firstAttempts = ConcurrentHashMap.newKeySet();
+        CompletableFuture<String> other = new CompletableFuture<>();
+        StateMachine<String> machine = StateMachine.startingFrom("")
+                .emitting(Mail.class)
+                .emitting(Alert.class)
+                .on(
+                        Ring.class,
+                        (state, ring, meta) -> Applied.of(state)
+                                .emit(
+                                        ring.text(),
+                                        ring.text().equals("alert") ? new Alert("up") : new Mail(ring.text())))
+                .covering(Ring.class);
+        Replica<String> replica = start(Group.of("blocked", machine)
+                .delivering(DeliverySettings.DEFAULT.withTimeout(HOUR))
+                .handling(Alert.class, (alert, delivery) -> completedFuture(other.complete(alert.text())))
+                .handling(Mail.class, (mail, delivery) -> {
+                    calls.incrementAndGet();
+                    database.acquire();
+                    return completedFuture(delivery.attempt() == 1 && firstAttempts.add(mail.text()));
+                }));
+        try {
+            IntStream.range(0, 400)
+                    .mapToObj(i -> replica.ask(new Ring("m" + i)))
+                    .toList()
+                    .forEach(PendingWorkTest::result);
+            result(replica.ask(new Ring("alert")));
+
+            assertThat(other).succeedsWithin(TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> calls.get() >= 64);
+            assertThat(calls).hasValue(64);
+        } finally {
+            database.release(400);
+        }
+        await().atMost(TIMEOUT).until(() -> firstAttempts.size() == 400);
+    }
+
+    record Alert(String text) {}
 }

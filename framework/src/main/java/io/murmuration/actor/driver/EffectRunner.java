@@ -41,6 +41,10 @@ public final class EffectRunner {
     private final Codec codec;
     private final SentCommands sent;
     private final Executor executor;
+    private final HandlerSlots.Share slots;
+
+    /** The type for which the next attempt holds a slot. Relayed effects need none. Only the Machine accesses it. */
+    private @Nullable String reserved;
     /** The attempts that are queued or in progress, which the Machine bounds. */
     private final Map<Long, Call> wanted = new ConcurrentHashMap<>();
     /**
@@ -75,6 +79,11 @@ public final class EffectRunner {
     }
 
     public EffectRunner(Group<?> group, Codec codec, int commandBytesMax, Executor executor) {
+        this(group, codec, commandBytesMax, executor, new HandlerSlots(HandlerSlots.DEFAULT_MAX));
+    }
+
+    /** A runner that shares its slots with the node's other groups. */
+    public EffectRunner(Group<?> group, Codec codec, int commandBytesMax, Executor executor, HandlerSlots slots) {
         this(
                 group,
                 codec,
@@ -82,11 +91,17 @@ public final class EffectRunner {
                         group.machine(),
                         effect -> group.handlers().keySet().stream().anyMatch(type -> type.isInstance(effect)),
                         commandBytesMax),
-                executor);
+                executor,
+                slots);
     }
 
     /** For a simulator, whose own handlers deliver the sent commands. */
     public EffectRunner(Group<?> group, Codec codec, SentCommands sent, Executor executor) {
+        this(group, codec, sent, executor, new HandlerSlots(HandlerSlots.DEFAULT_MAX));
+    }
+
+    private EffectRunner(Group<?> group, Codec codec, SentCommands sent, Executor executor, HandlerSlots slots) {
+        this.slots = slots.join();
         this.group = group;
         this.codec = codec;
         this.sent = sent;
@@ -105,12 +120,32 @@ public final class EffectRunner {
                 settings.concurrency());
     }
 
+    /** Takes a slot for the next attempt, or has {@code wake} run when there is one. */
+    boolean reserve(String type, Runnable wake) {
+        reserved = slots.acquire(type, wake) ? type : null;
+        return reserved != null;
+    }
+
+    void releaseUnclaimed() {
+        slots.releaseUnclaimed();
+    }
+
+    void close() {
+        slots.close();
+    }
+
     /** Starts an attempt. Unless it is abandoned first, {@code done} gets its result on another thread. */
     void start(Attempt attempt, Consumer<MachineMessage> done) {
         Call call = new Call();
         wanted.put(attempt.id(), call);
+        String slot = reserved;
+        reserved = null;
         executor.execute(() -> {
-            CompletableFuture<?> result = NestedStages.flatten(run(attempt, call), executor);
+            CompletionStage<?> stage = run(attempt, call);
+            if (slot != null) {
+                slots.release(slot);
+            }
+            CompletableFuture<?> result = NestedStages.flatten(stage, executor);
             call.returned.complete(result);
             var unused = result.whenComplete((value, failure) -> {
                 if (wanted.remove(attempt.id()) != null) {

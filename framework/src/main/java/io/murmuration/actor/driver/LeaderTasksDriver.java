@@ -111,10 +111,16 @@ final class LeaderTasksDriver implements LeaderPort {
             tasks.step(host.nanos(), host.millis());
             timer.ensure(tasks.wakeAt());
         }
+        if (effects != null) {
+            effects.releaseUnclaimed();
+        }
     }
 
     void stop() {
         tasks.stop();
+        if (effects != null) {
+            effects.close();
+        }
     }
 
     LeaderCounts counts() {
@@ -133,6 +139,11 @@ final class LeaderTasksDriver implements LeaderPort {
     @Override
     public void append(long term, List<Payload> payloads) {
         host.toLog(new LogMessage.Append(term, payloads));
+    }
+
+    @Override
+    public boolean reserveHandler(String type) {
+        return effects == null || effects.reserve(type, () -> host.toMachine(new MachineMessage.Wake()));
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.murmuration.actor.driver.ReplicaLifecycle;
 import io.murmuration.actor.replica.ElectionActor;
 import io.murmuration.actor.replica.LogActor;
 import io.murmuration.actor.replica.MachineActor;
+import io.murmuration.actor.replica.NodeHandlerSlots;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.replica.ReplicaContext;
@@ -208,7 +209,11 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 .dispatchers()
                 .lookup(DispatcherSelector.fromConfig(MachineActor.EFFECTS_DISPATCHER));
         return new EffectRunner(
-                context.group(), context.codec(), context.settings().commandBytesMax(), threads);
+                context.group(),
+                context.codec(),
+                context.settings().commandBytesMax(),
+                threads,
+                NodeHandlerSlots.of(context.actor().getSystem()));
     }
 
     /** An actor drops messages until it has the references, so each gets them before another can send to it. */

@@ -28,6 +28,7 @@ import io.murmuration.actor.group.ReplicaRemoval;
 import io.murmuration.actor.metrics.CallObservers;
 import io.murmuration.actor.metrics.GroupProbe;
 import io.murmuration.actor.metrics.NodeMetrics;
+import io.murmuration.actor.replica.NodeHandlerSlots;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.transport.OutboundRoutes;
@@ -181,6 +182,7 @@ public final class NodeRuntime {
     /** Returns the group's codec. An invalid setting or type fails the caller here, and not an actor later. */
     private Codec checked(Group<?> group) {
         NodeMemoryBudget.of(system);
+        NodeHandlerSlots.of(system);
         BusyGroups.of(system);
         NodeWaitBudget.of(system);
         NodeTables.of(system);

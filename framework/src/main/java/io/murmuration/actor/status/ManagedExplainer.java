@@ -143,7 +143,8 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                 log.leading() == null
                         ? askLeader()
                         : "None is failing, and " + view.delivering().running() + " attempts are in progress. Make the"
-                                + " handlers faster, or raise the concurrency in DeliverySettings.");
+                                + " handlers faster, or raise the concurrency in DeliverySettings."
+                                + " Handlers that block are also limited by murmuration.effect-handlers-max.");
     }
 
     private String full(String limit) {

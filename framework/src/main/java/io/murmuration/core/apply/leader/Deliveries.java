@@ -43,6 +43,11 @@ final class Deliveries {
     private final ArrayDeque<Head> fresh = new ArrayDeque<>(0);
     private final PriorityQueue<Head> retries =
             new PriorityQueue<>(1, (one, other) -> Long.signum(one.deadline - other.deadline));
+    /**
+     * By type, the heads that wait for a slot. They have no attempt yet, so they can neither time out nor be given up.
+     */
+    private final Map<String, ArrayDeque<Head>> withoutSlot = new LinkedHashMap<>();
+
     /** By attempt id, which is also the order of their deadlines. */
     private final Map<Long, Head> running = new LinkedHashMap<>();
     /** The heads whose last attempt failed, in the order of their first failure. */
@@ -78,6 +83,10 @@ final class Deliveries {
             this.effect = effect;
         }
 
+        String type() {
+            return effect.value().manifest();
+        }
+
         Attempt attempt() {
             return new Attempt(attempt, effect, attempts, fill, error, performed);
         }
@@ -111,6 +120,7 @@ final class Deliveries {
         running.clear();
         heads.clear();
         fresh.clear();
+        withoutSlot.clear();
         retries.clear();
         receivers.clear();
         failing.clear();
@@ -157,6 +167,7 @@ final class Deliveries {
             receivers.remove(head.receiver, head);
         } else {
             fresh.remove(head);
+            withoutSlot.values().forEach(waiting -> waiting.remove(head));
             retries.remove(head);
         }
     }
@@ -176,6 +187,10 @@ final class Deliveries {
         int timedOut = 0;
         for (Head head = oldestRunning(); head != null && Deadline.due(head.deadline, now); head = oldestRunning()) {
             timedOut += head.receiver == null ? 1 : 0;
+            ArrayDeque<Head> waiting = withoutSlot.get(head.type());
+            if (waiting != null && !waiting.isEmpty()) {
+                waiting.addFirst(waiting.removeLast()); // The newest goes first, as below.
+            }
             port.abandon(head.attempt());
             String error = "its handler did not complete within " + limits.timeoutNanos() / 1_000_000 + " ms";
             failed(head.attempt, error, head.receiver == null ? null : new Relayed.Unavailable(error, false), now);
@@ -183,12 +198,35 @@ final class Deliveries {
         for (Head head = receivers.next(now); head != null; head = receivers.next(now)) {
             start(head, now);
         }
+        withoutSlot.values().forEach(waiting -> resume(waiting, now));
+        withoutSlot.values().removeIf(ArrayDeque::isEmpty);
         while (mayRetry() && Deadline.due(retries.element().deadline, now)) {
-            start(retries.remove(), now);
+            startOrWait(retries.remove(), now);
         }
         while (hasRoom() && !fresh.isEmpty()) {
             // The oldest are likely to hang like their predecessors, so the newest gets the place of a timeout.
-            start(timedOut-- > 0 ? fresh.removeLast() : fresh.remove(), now);
+            startOrWait(timedOut-- > 0 ? fresh.removeLast() : fresh.remove(), now);
+        }
+    }
+
+    private void startOrWait(Head head, long now) {
+        if (!withoutSlot.containsKey(head.type()) && port.reserveHandler(head.type())) {
+            start(head, now);
+        } else {
+            withoutSlot.computeIfAbsent(head.type(), type -> new ArrayDeque<>()).add(head);
+        }
+    }
+
+    private void resume(ArrayDeque<Head> waiting, long now) {
+        while (hasRoom() && !waiting.isEmpty()) {
+            if (waiting.element().attempts > 0 && !hasRoomForRetry()) {
+                waiting.element().deadline = now;
+                retries.add(waiting.remove());
+            } else if (port.reserveHandler(waiting.element().type())) {
+                start(waiting.remove(), now);
+            } else {
+                return;
+            }
         }
     }
 
@@ -204,7 +242,11 @@ final class Deliveries {
     }
 
     private boolean mayRetry() {
-        return !retries.isEmpty() && hasRoom() && runningRetries < Math.max(1, limits.concurrency() / 2);
+        return !retries.isEmpty() && hasRoom() && hasRoomForRetry();
+    }
+
+    private boolean hasRoomForRetry() {
+        return runningRetries < Math.max(1, limits.concurrency() / 2);
     }
 
     private @Nullable Head oldestRunning() {

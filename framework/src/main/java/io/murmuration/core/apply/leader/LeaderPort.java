@@ -17,6 +17,16 @@ public interface LeaderPort {
      */
     void append(long term, List<Payload> payloads);
 
+    /**
+     * Reserves one of the node's slots for handlers, which the next {@link #deliver} uses. If there is none,
+     * {@link LeaderTasks#step} is called when that has changed.
+     *
+     * @param type the effect's manifest
+     */
+    default boolean reserveHandler(String type) {
+        return true;
+    }
+
     /** Starts an attempt, whose result goes to {@link LeaderTasks#delivered}. */
     void deliver(Attempt attempt);
 
