@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import io.murmuration.persistence.pekko.PekkoVersion;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.concurrent.RecursiveAction;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Cancellable;
@@ -39,6 +41,9 @@ import org.slf4j.LoggerFactory;
  * pool: at once and with twice the threads if they are blocked, later and with as many if they compute, since more
  * threads would then only take processor time from elections and replication.
  *
+ * <p>Threads that wait for a processor are neither blocked nor computing, and more of them would not help. The pool
+ * then waits much longer.
+ *
  * <p>Thread-safe. It stops adding threads at {@link Settings#threadsMax}.
  */
 public final class ElasticPool extends AbstractExecutorService {
@@ -47,6 +52,12 @@ public final class ElasticPool extends AbstractExecutorService {
 
     /** The threads count as blocked if together they used less CPU time than this between two checks. */
     private static final long BLOCKED_CPU_NANOS = 200_000;
+
+    /** How many times longer a stall must last while the threads wait for a processor. */
+    private static final int STARVED_FACTOR = 20;
+
+    /** Threads that could run count as starved if together they get less than this share of a core. */
+    private static final double STARVED_CORES = 0.25;
 
     private static final long WARN_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final Logger LOG = LoggerFactory.getLogger(ElasticPool.class);
@@ -75,6 +86,8 @@ public final class ElasticPool extends AbstractExecutorService {
     private long stalledChecks;
     private long healthyChecks;
     private long cpuNanos;
+    private long stalledAt;
+    private long cpuNanosAtStall;
     private long warnedAt = System.nanoTime() - WARN_EVERY_NANOS;
 
     ElasticPool(String name, Settings settings, ForkJoinWorkerThreadFactory threads) {
@@ -133,31 +146,43 @@ public final class ElasticPool extends AbstractExecutorService {
         healthyChecks = 0;
         long before = cpuNanos;
         cpuNanos = current.cpuNanos();
-        boolean blocked = ++stalledChecks > 1 && cpuNanos - before < BLOCKED_CPU_NANOS;
-        if (!blocked && stalledChecks < settings.busyChecks()) {
+        if (++stalledChecks == 1) {
+            stalledAt = System.nanoTime();
+            cpuNanosAtStall = cpuNanos;
+        }
+        boolean runnable = current.wantsProcessor();
+        boolean blocked = stalledChecks > 1 && !runnable && cpuNanos - before < BLOCKED_CPU_NANOS;
+        double cores = (cpuNanos - cpuNanosAtStall) / (System.nanoTime() - stalledAt + 1.0);
+        boolean starved = runnable && cpuNanos > 0 && cores < STARVED_CORES;
+        double pace = starved ? Math.max(cores / STARVED_CORES, 1.0 / STARVED_FACTOR) : 1;
+        if (!blocked && (long) (stalledChecks * pace) < settings.busyChecks()) {
             return;
         }
         int held = current.getPoolSize()
                 + retired.stream().mapToInt(Generation::getPoolSize).sum();
         int wanted = blocked ? 2 * current.getParallelism() : settings.parallelism();
         int added = Math.max(0, Math.min(wanted, settings.threadsMax() - held));
-        warn(held, added);
+        warn(starved, held, added);
         if (added > 0) {
             replace(added);
         }
     }
 
     /** Logs from a separate thread, since a log appender may block too. */
-    private void warn(int held, int added) {
+    private void warn(boolean starved, int held, int added) {
         long now = System.nanoTime();
         if (now - warnedAt < WARN_EVERY_NANOS) {
             return;
         }
         warnedAt = now;
+        String problem = starved
+                ? "are busy and starved of CPU. Raise the container's CPU limit, or reduce the load on the machine."
+                : "are held by tasks that block or run long. Find them in a thread dump, and move that work to an"
+                        + " executor of the application.";
         Thread warning = new Thread(() -> LOG.warn(
-                "All threads of {} are held by tasks that block or run long. Find them in a thread dump, and move that"
-                        + " work to an executor of the application. held={} added={} threads-max={}",
+                "All threads of {} {} held={} added={} threads-max={}",
                 name,
+                problem,
                 held,
                 added,
                 settings.threadsMax()));
@@ -244,9 +269,25 @@ public final class ElasticPool extends AbstractExecutorService {
             waiting.forEach(next::execute);
         }
 
-        /**
-         * The workers' total CPU time. Constant if the JVM does not measure it, so that every stall counts as blocking.
-         */
+        /** Whether a worker would make progress if it had a processor. Call only while tasks are waiting. */
+        @SuppressWarnings("deprecation") // Thread.threadId needs Java 19
+        boolean wantsProcessor() {
+            ThreadMXBean bean = ManagementFactory.getThreadMXBean();
+            for (Thread worker : workers) {
+                // An idle worker has been woken for those tasks. A read from a socket is runnable, but in native code.
+                if (worker.getState() == Thread.State.NEW || equals(LockSupport.getBlocker(worker))) {
+                    return true;
+                }
+                ThreadInfo info =
+                        worker.getState() == Thread.State.RUNNABLE ? bean.getThreadInfo(worker.getId()) : null;
+                if (info != null && !info.isInNative()) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** The workers' total CPU time, or 0 if the JVM does not measure it. */
         @SuppressWarnings("deprecation") // Thread.threadId needs Java 19
         long cpuNanos() {
             ThreadMXBean bean = ManagementFactory.getThreadMXBean();

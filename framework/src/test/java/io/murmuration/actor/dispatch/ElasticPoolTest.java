@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -135,5 +138,40 @@ final class ElasticPoolTest {
         }
 
         assertThat(pool.parallelism()).isEqualTo(2);
+    }
+
+    /** Between checks in quick succession, the threads get as little CPU time as under throttling. */
+    @Test
+    void doesNotTakeThreadsThatWaitForAProcessorAsBlocked() {
+        ElasticPool pool = pool(1_024, Long.MAX_VALUE);
+        for (int i = 0; i < 3; i++) {
+            pool.execute(() -> {
+                held.incrementAndGet();
+                while (release.getCount() > 0) {
+                    Thread.onSpinWait();
+                }
+            });
+        }
+        await().atMost(LONG).pollInterval(Duration.ofMillis(5)).until(() -> held.get() == 2);
+
+        for (int i = 0; i < 100; i++) {
+            pool.check();
+        }
+
+        assertThat(pool.parallelism()).isEqualTo(2);
+    }
+
+    @Test
+    void growsPastThreadsThatBlockInNativeCode() throws IOException {
+        ElasticPool pool = pool(1_024, Long.MAX_VALUE);
+        try (Selector one = Selector.open();
+                Selector other = Selector.open()) {
+            for (Selector selector : List.of(one, other)) {
+                pool.execute(new FutureTask<>(() -> held.incrementAndGet() + selector.select()));
+            }
+            await().atMost(LONG).until(() -> held.get() == 2);
+
+            checkUntil(pool, CompletableFuture.runAsync(() -> {}, pool)::isDone);
+        }
     }
 }
