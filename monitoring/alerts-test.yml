@@ -16,6 +16,8 @@ tests:
         values: 2x7 0x12
       - series: 'murmuration_replicas_with_finding{kind="stalled",node="n2",job="murmuration",instance="n2"}'
         values: 1x3 0x16
+      - series: 'murmuration_replicas_with_finding{kind="cpu_starved",node="n1",job="murmuration",instance="n1"}'
+        values: 2x7 0x12
       - series: 'murmuration_replicas_with_finding{kind="forked",node="n1",job="murmuration",instance="n1"}'
         values: 2x7 0x12
       - series: 'murmuration_replicas_with_finding{kind="forked",node="n2",job="murmuration",instance="n2"}'
@@ -58,6 +60,14 @@ tests:
             exp_annotations:
               summary: "2 replicas have stalled on n1."
               description: "Check the disk, and take a thread dump to find a blocked fold."
+      - {alertname: MurmurationCpuStarved, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationCpuStarved
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: cpu_starved, severity: warning}
+            exp_annotations:
+              summary: "n1 is starved of CPU."
+              description: "Run murmuration explain on this node, and raise its CPU limit or its heap."
       - {alertname: MurmurationConflictingHistories, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationConflictingHistories
         eval_time: 1m

@@ -55,6 +55,15 @@ groups:
           summary: "{{ $value }} replicas have stalled on {{ $labels.instance }}."
           description: "Check the disk, and take a thread dump to find a blocked fold."
 
+      - alert: MurmurationCpuStarved
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="cpu_starved"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="cpu_starved"} > 0)[4m:15s]) > 4
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is starved of CPU."
+          description: "Run murmuration explain on this node, and raise its CPU limit or its heap."
+
       - alert: MurmurationConflictingHistories
         expr: |
           max_over_time(murmuration_replicas_with_finding{kind=~"forked|other_group"}[2m]) > 0

@@ -146,16 +146,22 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.4.0
          */
-        UNREADABLE_ENTITIES;
+        UNREADABLE_ENTITIES,
+        /**
+         * This node gets too little CPU time, because it is throttled, its machine is busy, or it collects garbage.
+         *
+         * @since 0.4.0
+         */
+        CPU_STARVED;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
-         * wait for its end. The others concern the application's timers, effects and upgrades, and the restart may be
-         * their remedy.
+         * wait for its end. The others concern the application's timers, effects, upgrades and resources, and the
+         * restart may be their remedy.
          *
-         * @return false for {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED},
-         *     {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING}, {@link #UNREADABLE_VALUES} and
-         *     {@link #TIMERS_SET_ASIDE}
+         * @return false for {@link #CPU_STARVED}, {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING},
+         *     {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING}, {@link #UNREADABLE_VALUES}
+         *     and {@link #TIMERS_SET_ASIDE}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
@@ -166,7 +172,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
                         TIMERS_OVERDUE,
                         UPGRADE_PENDING,
                         UNREADABLE_VALUES,
-                        TIMERS_SET_ASIDE -> false;
+                        TIMERS_SET_ASIDE,
+                        CPU_STARVED -> false;
                 default -> true;
             };
         }

@@ -28,9 +28,17 @@ public sealed interface StatusPart {
      *
      * @param quiescent whether the group is quiescent, so that silence is normal
      * @param silenceNanos the time since the last message of each node that has sent one
+     * @param starvation the cause and the remedy if this node is starved of CPU, and so hears everything late
      */
-    record Contacts(boolean quiescent, Map<String, Long> silenceNanos) {
+    record Contacts(
+            boolean quiescent,
+            Map<String, Long> silenceNanos,
+            @Nullable String starvation) {
         public static final Contacts NONE = new Contacts(false, Map.of());
+
+        public Contacts(boolean quiescent, Map<String, Long> silenceNanos) {
+            this(quiescent, silenceNanos, null);
+        }
     }
 
     /**

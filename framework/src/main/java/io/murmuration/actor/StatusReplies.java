@@ -319,7 +319,9 @@ public record StatusReplies(
         return silent.isEmpty()
                 ? null
                 : "No response from this node's " + String.join(", ", silent) + " within " + TIMEOUT.toMillis()
-                        + " ms: the disk or a fold is stuck, or the CPU is overloaded. Take a thread dump.";
+                        + (contacts.starvation() == null
+                                ? " ms: the disk or a fold is stuck, or the CPU is overloaded. Take a thread dump."
+                                : " ms: the node is starved of CPU.");
     }
 
     private static List<String> voters(Members members) {

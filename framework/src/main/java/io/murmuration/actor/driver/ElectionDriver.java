@@ -18,6 +18,7 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.time.LostTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -47,6 +48,8 @@ public final class ElectionDriver implements Effect.Port {
     private final ReplySender replies;
     private final FailureDetector detector;
     private final WakeTimer timer;
+    private final LostTime lost;
+    private final long timeout;
     /** When each node last sent a message, for the status only. At most {@link #SENDERS_MAX}. */
     private final Map<String, Long> heardAt = new HashMap<>();
 
@@ -55,15 +58,28 @@ public final class ElectionDriver implements Effect.Port {
     /** Whether heartbeats may be batched with those of other groups. Those that a read waits for are not. */
     private boolean batching;
 
-    /** The timer may fire less than an election timeout early, so a quiescent group is not woken between two rounds. */
+    /** A driver that knows only of the delays of its own timer. */
     public ElectionDriver(
             ReplicaId replica, Election core, Duration electionTimeout, ReplicaHost host, FailureDetector detector) {
+        this(replica, core, electionTimeout, host, detector, new LostTime());
+    }
+
+    /** The timer may fire less than an election timeout early, so a quiescent group is not woken between two rounds. */
+    public ElectionDriver(
+            ReplicaId replica,
+            Election core,
+            Duration electionTimeout,
+            ReplicaHost host,
+            FailureDetector detector,
+            LostTime lost) {
+        this.lost = lost;
+        this.timeout = electionTimeout.toNanos();
         this.replica = replica;
         this.core = core;
         this.host = host;
         this.replies = new ReplySender(replica, host);
         this.detector = detector;
-        this.timer = new WakeTimer(host, electionTimeout.toNanos());
+        this.timer = new WakeTimer(host, timeout);
     }
 
     /** Called once, before any message. */
@@ -77,14 +93,25 @@ public final class ElectionDriver implements Effect.Port {
         batching = message instanceof ElectionMessage.BatchedHeartbeat
                 || message instanceof ElectionMessage.Wake
                 || message instanceof ElectionMessage.Silent;
-        perform(decide(message, host.nanos()));
+        long now = host.nanos();
+        if (message instanceof ElectionMessage.Wake) {
+            lost.record(timer.dueAt(), now);
+        }
+        core.extendTimeouts(lost.allowance(timeout, now));
+        perform(decide(message, now));
     }
 
     public StatusPart status() {
+        return status(null);
+    }
+
+    /** The status, with the report that this node is starved, if it is. */
+    public StatusPart status(@Nullable String starvation) {
         long now = host.nanos();
         Map<String, Long> silence = new HashMap<>();
         heardAt.forEach((node, at) -> silence.put(node, now - at));
-        return new StatusPart.OfElection(core.view(now), new StatusPart.Contacts(core.isQuiescent(), silence));
+        return new StatusPart.OfElection(
+                core.view(now), new StatusPart.Contacts(core.isQuiescent(), silence, starvation));
     }
 
     private List<Effect> decide(ElectionMessage message, long now) {

@@ -7,6 +7,7 @@ import io.murmuration.core.election.Vigil;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.LostTime;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +47,8 @@ public final class HeartbeatsDriver {
     private final Host host;
     private final Heartbeats batches = new Heartbeats();
     private final Vigil vigil;
+    private final LostTime lost;
+    private final long timeout;
     private final Set<String> groups = new HashSet<>();
     private boolean ticking;
     private long tickedAt;
@@ -53,7 +56,14 @@ public final class HeartbeatsDriver {
     /** Whether this process was paused before the last tick, so that messages may still be on their way to it. */
     private boolean paused;
 
+    /** A driver that knows only of the delays of its own ticks. */
     public HeartbeatsDriver(Peer self, long electionTimeoutNanos, Host host) {
+        this(self, electionTimeoutNanos, host, new LostTime());
+    }
+
+    public HeartbeatsDriver(Peer self, long electionTimeoutNanos, Host host, LostTime lost) {
+        this.lost = lost;
+        this.timeout = electionTimeoutNanos;
         this.self = self;
         this.host = host;
         this.vigil = new Vigil(electionTimeoutNanos);
@@ -121,6 +131,9 @@ public final class HeartbeatsDriver {
 
     public void tick() {
         long now = host.nanos();
+        if (ticking) {
+            lost.record(tickedAt + vigil.interval(), now);
+        }
         // Never twice in a row, because a coarse scheduler is late every time.
         paused = !paused && now - tickedAt >= 2 * vigil.interval();
         tickedAt = now;
@@ -130,7 +143,9 @@ public final class HeartbeatsDriver {
 
     public void drained() {
         if (!paused) {
-            report(vigil.look(host.nanos()));
+            // Waking all groups would add to the load of a node that is starved.
+            long now = host.nanos();
+            report(vigil.look(now - lost.allowance(timeout, now)));
         }
     }
 

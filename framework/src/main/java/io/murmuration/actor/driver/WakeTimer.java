@@ -10,6 +10,7 @@ final class WakeTimer {
     private final DriverHost host;
     private final long earlyNanosMax;
     private long setTo = Deadline.NEVER;
+    private long dueAt = Deadline.NEVER;
 
     WakeTimer(DriverHost host) {
         this(host, Long.MAX_VALUE);
@@ -25,11 +26,19 @@ final class WakeTimer {
         long early = deadline - setTo;
         if (deadline != Deadline.NEVER && (setTo == Deadline.NEVER || early < 0 || early >= earlyNanosMax)) {
             setTo = deadline;
+            long now = host.nanos();
+            dueAt = Deadline.due(deadline, now) ? now : deadline;
             host.startTimer(deadline);
         }
     }
 
+    /** When the timer should fire, which is not before it was set. */
+    long dueAt() {
+        return dueAt;
+    }
+
     void fired() {
+        dueAt = Deadline.NEVER;
         setTo = Deadline.NEVER;
     }
 }

@@ -6,6 +6,7 @@ import io.murmuration.actor.dispatch.EventLoop;
 import io.murmuration.actor.driver.HeartbeatsDriver;
 import io.murmuration.actor.transport.RemoteSender;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.LostTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -61,11 +62,12 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> implements H
             TimerScheduler<Object> timers,
             String node,
             Function<String, RemoteSender> others,
-            Duration timeout) {
+            Duration timeout,
+            LostTime lost) {
         super(context);
         this.timers = timers;
         this.others = others;
-        this.driver = new HeartbeatsDriver(new Peer(node, UUID.randomUUID()), timeout.toNanos(), this);
+        this.driver = new HeartbeatsDriver(new Peer(node, UUID.randomUUID()), timeout.toNanos(), this, lost);
     }
 
     /**
@@ -75,8 +77,13 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> implements H
      * @param timeout T
      */
     static Behavior<Object> create(String node, Function<String, RemoteSender> others, Duration timeout) {
-        return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new HeartbeatsActor(context, timers, node, others, timeout)));
+        return create(node, others, timeout, new LostTime());
+    }
+
+    static Behavior<Object> create(
+            String node, Function<String, RemoteSender> others, Duration timeout, LostTime lost) {
+        return Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new HeartbeatsActor(context, timers, node, others, timeout, lost)));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.dispatch.ActorNames;
 import io.murmuration.actor.dispatch.ElasticPool;
 import io.murmuration.actor.dispatch.EventLoopGroup;
+import io.murmuration.actor.dispatch.StarvationMonitor;
 import io.murmuration.actor.gateway.GatewayHandle;
 import io.murmuration.actor.group.TombstoneActor;
 import io.murmuration.actor.transport.ArteryStreamSweeper;
@@ -140,7 +141,13 @@ final class NodeActor {
         Duration timeout = context.getSystem().settings().config().getDuration("murmuration.election-timeout");
         DispatcherSelector loops = DispatcherSelector.fromConfig("murmuration.loops");
         this.heartbeats = context.spawn(
-                HeartbeatsActor.create(node, addresses::heartbeats, timeout), ActorNames.HEARTBEATS, loops);
+                HeartbeatsActor.create(
+                        node,
+                        addresses::heartbeats,
+                        timeout,
+                        StarvationMonitor.of(context.getSystem()).lostTime()),
+                ActorNames.HEARTBEATS,
+                loops);
         links.leadsTo(ActorNames.HEARTBEATS, heartbeats);
         context.spawn(LinkActor.create(links, node, addresses::links, addresses::learnAddress), LinkActor.NAME, loops);
         this.liveness = context.spawn(

@@ -3,10 +3,12 @@ package io.murmuration.actor.replica;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.dispatch.StarvationMonitor;
 import io.murmuration.actor.driver.ElectionDriver;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.election.ElectionSettings;
+import io.murmuration.core.model.time.LostTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,6 +19,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a replica's {@link ElectionDriver}. It drops all messages before its {@link ReplicaRefs}. If it fails, the group
@@ -41,15 +44,30 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
     public static Behavior<ElectionMessage> create(ReplicaContext context) {
         return Behaviors.setup(actor -> {
             PrioritySuspension suspension = PrioritySuspension.of(actor.getSystem());
-            return create(context, System::nanoTime, new SplittableRandom(), () -> suspension.covers(context.group()));
+            return create(
+                    context,
+                    System::nanoTime,
+                    new SplittableRandom(),
+                    () -> suspension.covers(context.group()),
+                    StarvationMonitor.of(actor.getSystem()));
         });
     }
 
     static Behavior<ElectionMessage> create(
             ReplicaContext context, LongSupplier clock, RandomGenerator random, BooleanSupplier drained) {
+        return create(context, clock, random, drained, null);
+    }
+
+    /** The monitor is null if the clock is not the system's. */
+    private static Behavior<ElectionMessage> create(
+            ReplicaContext context,
+            LongSupplier clock,
+            RandomGenerator random,
+            BooleanSupplier drained,
+            @Nullable StarvationMonitor monitor) {
         return Behaviors.receive((actor, message) -> message instanceof ReplicaRefs refs
-                ? Behaviors.withTimers(timers ->
-                        new ElectionActor(context.routes(), actor, timers).start(context, refs, clock, random, drained))
+                ? Behaviors.withTimers(timers -> new ElectionActor(context.routes(), actor, timers)
+                        .start(context, refs, clock, random, drained, monitor))
                 : Behaviors.same());
     }
 
@@ -58,7 +76,8 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
             ReplicaRefs refs,
             LongSupplier clock,
             RandomGenerator random,
-            BooleanSupplier drained) {
+            BooleanSupplier drained,
+            @Nullable StarvationMonitor monitor) {
         GroupSettings group = context.settings();
         ElectionSettings settings = new ElectionSettings(
                 group.electionTimeout(), group.priority(), group.leaseDriftPercent(), routes.watchesNodes());
@@ -70,11 +89,12 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
                 actor::getLog,
                 clock,
                 delay -> timers.startSingleTimer(new ElectionMessage.Wake(), delay));
-        ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this);
+        LostTime lost = monitor == null ? new LostTime() : monitor.lostTime();
+        ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this, lost);
         driver.start();
         return Behaviors.receiveMessage(message -> {
             if (message instanceof ElectionMessage.AskStatus ask) {
-                ask.replyTo().tell(driver.status());
+                ask.replyTo().tell(driver.status(monitor == null ? null : monitor.problem()));
             } else if (!(message instanceof ReplicaRefs)) {
                 core.suspendPriority(drained.getAsBoolean());
                 driver.receive(message);

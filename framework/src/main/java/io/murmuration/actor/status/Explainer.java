@@ -54,6 +54,11 @@ public final class Explainer {
         Explainer explainer = new Explainer(replies);
         explainer.collectFindings();
         explainer.findings.sort(Comparator.comparing(Finding::kind));
+        String starvation = replies.contacts().starvation();
+        if (starvation != null) {
+            // First, because it is the likely cause of the others.
+            explainer.findings.add(0, new Finding(Kind.CPU_STARVED, replies.node(), starvation));
+        }
         List<Finding> named = explainer.findings.stream()
                 .map(each -> new Finding(each.kind(), each.node(), Remedy.named(each.message(), replies.group())))
                 .toList();
@@ -183,11 +188,11 @@ public final class Explainer {
                     Kind.NOT_APPLIED,
                     String.format(
                             Locale.ROOT,
-                            "Index %,d is committed, but this node has applied nothing after index %,d for %s: a fold"
-                                    + " or a read is stuck. Take a thread dump of this process.%s",
+                            "Index %,d is committed, but this node has applied nothing after index %,d for %s: %s%s",
                             log.commit(),
                             applied,
                             seconds(election.health().fold()),
+                            unlessStarved("a fold or a read is stuck. Take a thread dump of this process."),
                             TableExplainer.slowFolds(table)));
         } else if (waits >= BEHIND_ENTRIES) {
             own(
@@ -201,6 +206,10 @@ public final class Explainer {
                             TableExplainer.slowFolds(table),
                             table == null ? "" : restartNotice()));
         }
+    }
+
+    private String unlessStarved(String cause) {
+        return replies.contacts().starvation() == null ? cause : "it is probably waiting for the CPU.";
     }
 
     private String restartNotice() {

@@ -250,6 +250,18 @@ public final class Election {
     }
 
     /**
+     * Extends the timeouts that detect failures, because this node has recently been late itself. Votes, leader
+     * stickiness and leases do not depend on it.
+     *
+     * @param nanos what to add to T from now on; 0 on a healthy node
+     * @since 0.4.0
+     */
+    public void extendTimeouts(long nanos) {
+        state.allowance = nanos;
+        state.stalls.extendTimeouts(nanos);
+    }
+
+    /**
      * Begins a graceful shutdown. A leader transfers leadership. This node still votes, but no longer campaigns.
      *
      * @param now the monotonic clock in nanoseconds

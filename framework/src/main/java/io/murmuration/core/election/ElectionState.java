@@ -4,6 +4,7 @@ import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.LostTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -36,6 +37,14 @@ final class ElectionState {
     /** Whether this node is drained, so that its priority counts as 0. */
     boolean prioritySuspended;
 
+    /** What to add to T before a leader, a quorum or an election counts as failed. */
+    long allowance;
+
+    /**
+     * The periods in which this node led without hearing a quorum, as when the others are starved. Outlasts the term.
+     */
+    final LostTime quorumGaps;
+
     private List<Effect> effects = new ArrayList<>();
     private Role reportedRole = Role.FOLLOWER;
     private long reportedTerm;
@@ -47,6 +56,7 @@ final class ElectionState {
         this.ballots = new TermAndVote(recovered);
         this.timer = new ElectionTimer(timeout, random);
         this.stalls = new StallDetector(timeout);
+        this.quorumGaps = new LostTime(timeout / 2);
         this.reportedTerm = recovered.term();
     }
 
@@ -56,6 +66,11 @@ final class ElectionState {
 
     int priority() {
         return prioritySuspended ? 0 : settings.priority();
+    }
+
+    /** The priority in heartbeat replies. A starved node does not ask for a leadership that it would lose again. */
+    int announcedPriority() {
+        return allowance > 2 * timeout ? 0 : priority();
     }
 
     void emit(Effect effect) {

@@ -26,6 +26,9 @@ final class ElectionTimer {
     private long backoff;
     private boolean postponed;
 
+    /** When this node noticed that the timeout had expired, if it has been {@linkplain #extend extended} since. */
+    private long expiredAt = Deadline.NEVER;
+
     ElectionTimer(long timeout, RandomGenerator random) {
         this.timeout = timeout;
         this.took = timeout;
@@ -36,6 +39,7 @@ final class ElectionTimer {
     void reset(long now) {
         startedAt = now;
         postponed = false;
+        expiredAt = Deadline.NEVER;
         deadline = now + timeout + random.nextLong(timeout);
     }
 
@@ -54,6 +58,26 @@ final class ElectionTimer {
     /** What failed elections added to the timeout after the last vote. */
     long backoff() {
         return backoff;
+    }
+
+    /** Whether this node has voted since it last knew a leader. */
+    boolean hasVoted() {
+        return elections > 0;
+    }
+
+    /**
+     * Extends an expired timeout, in steps because the allowance changes.
+     *
+     * @return false if the allowance is used up
+     */
+    boolean extend(long allowance, long now) {
+        expiredAt = expiredAt == Deadline.NEVER ? now : expiredAt;
+        long left = expiredAt + allowance - now;
+        if (left <= 0) {
+            return false;
+        }
+        deadline = now + Math.min(left, timeout / 2);
+        return true;
     }
 
     void leaderKnown() {

@@ -242,7 +242,7 @@ final class LeaderTracker {
                 state.stalls.last(),
                 state.stalls.applied(),
                 !state.retiring && state.stalls.healthy(now),
-                state.priority(),
+                state.announcedPriority(),
                 quiescence != null);
     }
 

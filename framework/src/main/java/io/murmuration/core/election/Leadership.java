@@ -46,6 +46,11 @@ final class Leadership {
     private long round;
     private long beatAt;
     private long quorumCheckAt;
+
+    /** The latest round that a quorum has answered, and since when the next answer is expected. */
+    private long quorumRound;
+
+    private long quorumHeardAt;
     /** Whether the group was idle at the last round, and since when. */
     private boolean quiet;
 
@@ -58,6 +63,7 @@ final class Leadership {
     Leadership(ElectionState state, long now) {
         this.state = state;
         this.beatAt = now;
+        this.quorumHeardAt = now;
         this.quorumCheckAt = now + state.timeout;
         this.lease = new Lease(state.settings.leaseNanos());
         this.transfers = new TransferCoordinator(state, this::votersHeard, lease, now);
@@ -199,13 +205,22 @@ final class Leadership {
         }
     }
 
-    /** Whether a majority, this node included, was heard within T (check-quorum, thesis 6.2). Due again after T. */
+    /**
+     * Whether a majority, this node included, was heard within T (check-quorum, thesis 6.2), or within a longer time if
+     * this node or that majority has recently been late. No read relies on it. Due again after T.
+     */
     boolean hasQuorum(long now) {
+        long own = state.allowance == 0 ? 0 : state.allowance + (now - quorumCheckAt);
+        long within = state.timeout + Math.max(own, state.quorumGaps.allowance(state.timeout, now));
         quorumCheckAt = now + state.timeout;
         return Quorum.reached(state.members, peer -> {
             FollowerContact follower = followers.get(peer);
-            return peer.equals(state.self) || (follower != null && now - follower.heardAt < state.timeout);
+            return peer.equals(state.self) || (follower != null && now - follower.heardAt < within);
         });
+    }
+
+    long quorumHeardAt() {
+        return quorumHeardAt;
     }
 
     /** The configuration has changed, so earlier replies no longer confirm a read. */
@@ -321,6 +336,7 @@ final class Leadership {
         }
         quiescent = false;
         quiet = false;
+        quorumHeardAt = now;
         followers.forEach((peer, follower) -> {
             if (!peer.node().equals(node)) {
                 follower.heardAt = now;
@@ -343,6 +359,11 @@ final class Leadership {
 
     private void confirmed(long now) {
         long round = confirmedRound();
+        if (round > quorumRound && !quiescent) {
+            state.quorumGaps.record(quorumHeardAt, now);
+            quorumRound = round;
+            quorumHeardAt = now;
+        }
         rounds.answered(round, now);
         lease.confirmed(round);
         reads.confirmed(round, state);

@@ -30,6 +30,9 @@ final class RoleTransitions {
     private List<String> near = List.of();
     private boolean leavesAfterVote;
 
+    /** If this node has stepped down for lack of a quorum, when it last heard one. */
+    private long quorumSilentSince = Deadline.NEVER;
+
     RoleTransitions(ElectionState state) {
         this.state = state;
         this.leaderTracker = new LeaderTracker(state);
@@ -88,7 +91,7 @@ final class RoleTransitions {
 
     /** Keeps the hint that the last leader is down from cutting an election short. */
     private void awaitOutcome(long from) {
-        leaderTracker.leaderDown().voted(from + state.timer.backoff());
+        leaderTracker.leaderDown().voted(from + state.timer.backoff() + state.allowance);
     }
 
     void leaderHeard(long term, String leader, long now) {
@@ -207,10 +210,20 @@ final class RoleTransitions {
 
     void deadlineReached(long now) {
         if (leadership == null) {
-            stand(now);
+            if (!awaitsOthers() || !state.timer.extend(state.allowance, now)) {
+                stand(now);
+            }
         } else if (!leadership.hasQuorum(now)) {
+            quorumSilentSince = leadership.quorumHeardAt();
             stepDown(leadership, "no majority has answered within the election timeout", now);
         }
+    }
+
+    /** Whether a campaign could depose a leader, or cut an election short, that is merely slow. */
+    private boolean awaitsOthers() {
+        return leaderTracker.leader() == null
+                ? state.timer.hasVoted() && role() != Role.PRE_CANDIDATE
+                : !leaderTracker.leaderDown().known();
     }
 
     View view(long now) {
@@ -262,6 +275,10 @@ final class RoleTransitions {
     private void heartbeatReply(Peer from, ElectionRpc.HeartbeatReply reply, long now) {
         if (leadership != null && reply.term() == state.term()) {
             leadership.answered(from, reply, now);
+        } else if (reply.term() == state.term()) {
+            // The follower was only late, so this node waits longer if it is elected again.
+            state.quorumGaps.record(quorumSilentSince, now);
+            quorumSilentSince = Deadline.NEVER;
         }
     }
 
@@ -393,6 +410,7 @@ final class RoleTransitions {
             return;
         }
         campaign = null;
+        quorumSilentSince = Deadline.NEVER;
         Leadership won = new Leadership(state, now);
         leadership = won;
         become("a majority voted for it");

@@ -31,6 +31,9 @@ final class StallDetector {
     private boolean ever;
     private long checkedAt;
 
+    /** What a starved node adds to the time that makes a stall. */
+    private long extension;
+
     private static final class Probe {
         boolean ever;
         boolean unanswered;
@@ -39,7 +42,7 @@ final class StallDetector {
     }
 
     /** Tracks an index that must advance while work is waiting. */
-    private static final class Waiting {
+    private final class Waiting {
         private boolean waits;
         private long index;
         private long since;
@@ -57,12 +60,16 @@ final class StallDetector {
         }
 
         boolean longerThan(long span, long now) {
-            return waits && now - since >= span;
+            return waits && now - since >= span + extension;
         }
     }
 
     StallDetector(long timeout) {
         this.timeout = timeout;
+    }
+
+    void extendTimeouts(long allowance) {
+        extension = STALL_TIMEOUTS * allowance;
     }
 
     boolean asksLog(long now) {
@@ -186,7 +193,7 @@ final class StallDetector {
     }
 
     private boolean hangs(Probe probe, long now) {
-        return probe.unanswered && now - probe.at >= STALL_TIMEOUTS * timeout;
+        return probe.unanswered && now - probe.at >= STALL_TIMEOUTS * timeout + extension;
     }
 
     /** Discounts a gap of more than T since the last call: no heartbeat arrived, or the process was paused. */

@@ -2,8 +2,10 @@ package io.murmuration.actor.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.Explanation;
 import io.murmuration.Finding;
 import io.murmuration.Finding.Kind;
+import io.murmuration.actor.StatusPart;
 import io.murmuration.codec.Transfer;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
@@ -17,6 +19,7 @@ import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -472,5 +475,20 @@ class ExplainerTest {
                 .map(send -> ((Effect.Send) send).rpc())
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void namesStarvationFirstAndDoesNotBlameTheFold() {
+        Situation situation = Situation.leading();
+        situation.foldHangs = true;
+        situation.proposes(1, 8);
+        situation.runs(T.multipliedBy(6));
+        StatusPart starved = new StatusPart.OfElection(
+                situation.election.view(situation.now), new StatusPart.Contacts(false, Map.of(), "It is starved."));
+
+        Explanation explanation = Explainer.explain(situation.replies().with(starved));
+
+        assertThat(explanation.findings().get(0)).isEqualTo(new Finding(Kind.CPU_STARVED, "n1", "It is starved."));
+        assertThat(explanation.describe()).contains("waiting for the CPU").doesNotContain("is stuck");
     }
 }

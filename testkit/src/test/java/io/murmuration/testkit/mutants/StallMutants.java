@@ -7,6 +7,8 @@ final class StallMutants {
     private static final String DETECTOR = "core/election/StallDetector.java";
     private static final String TRANSFER = "core/election/TransferCoordinator.java";
 
+    private static final String STARVED = "io.murmuration.actor.driver.StarvedElectionTest#";
+
     private StallMutants() {}
 
     static List<Mutant> resigning() {
@@ -55,7 +57,22 @@ final class StallMutants {
                                 "the group has no leader for an election timeout")
                         .patch(TRANSFER, "leave(voters.apply(now), now);", "state.emit(new Effect.Relieved());")
                         .withFaults("RETIREMENT")
-                        .caughtBy("GENTLE_RETIREMENT"));
+                        .caughtBy("GENTLE_RETIREMENT"),
+                Mutant.of("late timers ignored", "stalls", "throttled nodes elect leader after leader")
+                        .patch("actor/driver/ElectionDriver.java", "lost.record(timer.dueAt(), now);", "")
+                        .caughtByUnitTest(STARVED + "throttledNodesKeepTheirLeader"),
+                Mutant.of("late quorum not awaited", "stalls", "a leader of throttled followers keeps resigning")
+                        .patch("core/election/Leadership.java", "state.quorumGaps.allowance(state.timeout, now)", "0")
+                        .caughtByUnitTest(STARVED + "aHealthyLeaderLearnsToWaitForThrottledFollowers"),
+                Mutant.of("late node never campaigns", "stalls", "throttled nodes keep a dead leader")
+                        .patch("core/election/ElectionTimer.java", "expiredAt + allowance - now", "allowance")
+                        .caughtByUnitTest(STARVED + "throttledNodesReplaceADeadLeader"),
+                Mutant.of("late node extends its lease", "thesis 6.4.1", "a starved leader serves stale reads")
+                        .patch(
+                                "core/election/Leadership.java",
+                                "lease.holds(now)",
+                                "lease.holds(now - state.allowance)")
+                        .caughtByUnitTest(STARVED + "aStarvedLeaderOutlastsItsLeaseWithoutUsingIt"));
     }
 
     static List<Mutant> leases() {
