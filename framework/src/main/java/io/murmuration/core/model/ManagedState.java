@@ -38,9 +38,12 @@ public record ManagedState(int version, List<Timer> timers, List<Effect> effects
      * Log entries and operators use it. Replay depends on it, so it must never change.
      */
     public static String nameOf(String key) {
-        boolean plain = !key.isEmpty()
-                && key.length() <= NAME_LENGTH_MAX
-                && key.codePoints().noneMatch(point -> Character.getType(point) == Character.SURROGATE);
+        boolean plain = !key.isEmpty() && key.length() <= NAME_LENGTH_MAX;
+        for (int at = 0; plain && at < key.length(); ) {
+            int point = key.codePointAt(at);
+            plain = point < Character.MIN_SURROGATE || point > Character.MAX_SURROGATE;
+            at += Character.charCount(point);
+        }
         return plain ? key : hashOf(key);
     }
 
