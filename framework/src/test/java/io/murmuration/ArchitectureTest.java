@@ -156,6 +156,21 @@ final class ArchitectureTest {
             .because("the simulator runs them too");
 
     @ArchTest
+    static final ArchRule theRequestPathTakesTimeAndIdsFromItsHost = noClasses()
+            .that(resideInAPackage(ACTOR + ".gateway")
+                    .and(namedNot(ACTOR + ".gateway.Gateway"))
+                    .and(namedNot(ACTOR + ".gateway.ActorPort")))
+            .should()
+            .accessTargetWhere(callsAnyOf("java.lang.System", Set.of("currentTimeMillis", "nanoTime")))
+            .orShould()
+            .accessTargetWhere(callsAnyOf("java.util.UUID", Set.of("randomUUID")))
+            .orShould()
+            .accessTargetWhere(callsAnyOf(
+                    "java.util.concurrent.CompletableFuture",
+                    Set.of("orTimeout", "completeOnTimeout", "delayedExecutor")))
+            .because("the simulator runs it too");
+
+    @ArchTest
     static final ArchRule machineImportsTheJdkOnly = classes()
             .that()
             .resideInAPackage(MACHINE)

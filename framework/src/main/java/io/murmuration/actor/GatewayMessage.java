@@ -1,12 +1,10 @@
 package io.murmuration.actor;
 
 import io.murmuration.ReplicaRole;
-import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.spi.Ancestry;
 import java.util.List;
 import java.util.UUID;
@@ -124,27 +122,6 @@ public interface GatewayMessage {
                 long deadline,
                 PendingResult outcome) {
             this(query, local, askedAt, deadline, outcome, null);
-        }
-
-        /**
-         * Runs the read, on the Machine's thread. If the function throws, only its caller fails, except that an
-         * {@link OutOfMemoryError} is also rethrown.
-         */
-        public void carryOut(Object state, long applied, CompletionDispatcher completions) {
-            if (outcome.isSettled()) {
-                return;
-            }
-            try {
-                Object value = query.apply(state, applied);
-                completions.decided(outcome, caller -> caller.complete(value));
-            } catch (TableFailed disk) {
-                throw disk; // the replica stops, and the read is repeated like any other that it has not answered
-            } catch (Throwable failure) {
-                completions.decided(outcome, caller -> caller.fail(failure));
-                if (failure instanceof OutOfMemoryError fatal) {
-                    throw fatal;
-                }
-            }
         }
     }
 

@@ -6,7 +6,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Queues callers' requests until their Gateway reads them. The Gateway is notified once, however many requests arrive
@@ -19,7 +18,7 @@ public final class RequestInbox {
     /** The estimated size of a request without its encoded payload. */
     static final long OVERHEAD_BYTES = 256;
 
-    private final ActorRef<GatewayMessage> gateway;
+    private final Consumer<GatewayMessage> gateway;
     private final GatewayMessage.Mail mail = new GatewayMessage.Mail(this);
     private final Queue<Asked> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean notified = new AtomicBoolean();
@@ -33,7 +32,7 @@ public final class RequestInbox {
      * @param gateway notified when requests are waiting
      * @param bytesMax the size above which further requests are refused
      */
-    public RequestInbox(ActorRef<GatewayMessage> gateway, long bytesMax) {
+    public RequestInbox(Consumer<GatewayMessage> gateway, long bytesMax) {
         this.gateway = gateway;
         this.bytesMax = bytesMax;
     }
@@ -79,7 +78,7 @@ public final class RequestInbox {
     private void notifyGateway() {
         // The flag is usually set, and a read is cheaper than a compare-and-set.
         if (!notified.get() && notified.compareAndSet(false, true)) {
-            gateway.tell(mail);
+            gateway.accept(mail);
         }
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class GatheringTest {
     private final EventLoop loop = new EventLoop(Thread::new);
     private final TestInbox<GatewayMessage> gateway = TestInbox.create();
-    private final RequestInbox inbox = new RequestInbox(gateway.getRef(), 1 << 30);
+    private final RequestInbox inbox = new RequestInbox(gateway.getRef()::tell, 1 << 30);
 
     GatheringTest() throws IOException {
         loop.start();

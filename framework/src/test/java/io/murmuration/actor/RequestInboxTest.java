@@ -18,7 +18,7 @@ final class RequestInboxTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
 
     private final TestProbe<GatewayMessage> gateway = KIT.createTestProbe();
-    private final RequestInbox inbox = new RequestInbox(gateway.ref(), 1 << 30);
+    private final RequestInbox inbox = new RequestInbox(gateway.ref()::tell, 1 << 30);
     private final List<Asked> read = new ArrayList<>();
 
     @AfterAll

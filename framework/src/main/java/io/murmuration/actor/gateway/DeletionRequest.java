@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeletionRequest {
 
-    private static final long POLL_MILLIS = 50;
+    private static final long POLL_NANOS = 50_000_000;
 
     private final GatewayHandle handle;
     private final BiFunction<AdminRequest, Duration, CompletionStage<?>> adminRequests;
@@ -37,7 +37,7 @@ final class DeletionRequest {
         this.handle = handle;
         this.adminRequests = adminRequests;
         this.callers = callers;
-        long now = System.nanoTime();
+        long now = handle.gateway().nanos();
         this.deadline = now + TimeUnit.NANOSECONDS.convert(timeout);
         this.activatedBy =
                 now + Math.min(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS.convert(activationTimeout));
@@ -62,7 +62,7 @@ final class DeletionRequest {
      * moment to activate the level.
      */
     private void sendWhenActive() {
-        long now = System.nanoTime();
+        long now = handle.gateway().nanos();
         if (handle.deletion().committed().isDone()) {
             return;
         }
@@ -79,8 +79,7 @@ final class DeletionRequest {
                     + " is active, and this replica has not seen its activation. Call explain() on this node and on"
                     + " the leader."));
         } else {
-            CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, callers)
-                    .execute(this::sendWhenActive);
+            var unused = handle.gateway().schedule(() -> callers.execute(this::sendWhenActive), POLL_NANOS);
         }
     }
 

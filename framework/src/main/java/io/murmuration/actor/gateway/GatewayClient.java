@@ -11,9 +11,6 @@ import io.murmuration.spi.CallObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -21,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link GroupClient} on top of a {@link Gateway}. Thread-safe. */
 public sealed class GatewayClient implements GroupClient permits GatewayRemoteClient, GatewayReplica {
-    /** The JDK's shared timer for futures is unsuitable: it runs application callbacks, which may block it. */
-    static final ScheduledExecutorService TIMER = timer();
-
     final String group;
     final RequestSubmitter submitter;
     final GroupSettings settings;
@@ -69,8 +63,11 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
             if (failure == null && serves) {
                 ready.complete(null);
             } else {
-                var unused = TIMER.schedule(
-                        this::probeUntilReady, settings.electionTimeout().toNanos() / 2, TimeUnit.NANOSECONDS);
+                var unused = submitter
+                        .port()
+                        .schedule(
+                                this::probeUntilReady,
+                                settings.electionTimeout().toNanos() / 2);
             }
         });
     }
@@ -156,17 +153,5 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
     <T> CompletableFuture<T> submitWait(
             Query<?> query, @Nullable Predicate<Object> condition, @Nullable String version, Duration timeout) {
         return submitter.await(query, condition, version, timeout);
-    }
-
-    private static ScheduledExecutorService timer() {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "murmuration-status-timeout");
-            thread.setDaemon(true);
-            return thread;
-        });
-        timer.setRemoveOnCancelPolicy(true);
-        timer.setKeepAliveTime(1, TimeUnit.MINUTES);
-        timer.allowCoreThreadTimeOut(true);
-        return timer;
     }
 }

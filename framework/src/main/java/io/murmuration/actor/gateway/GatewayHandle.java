@@ -1,12 +1,10 @@
 package io.murmuration.actor.gateway;
 
-import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.model.FeatureLevel;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * Gives callers on this node access to a Gateway.
@@ -17,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param leads whether the replica is running and believes that it leads
  */
 public record GatewayHandle(
-        ActorRef<GatewayMessage> gateway,
+        GatewayPort gateway,
         CompletionStage<String> stopped,
         IntSupplier featureLevel,
         BooleanSupplier leads,
@@ -25,7 +23,7 @@ public record GatewayHandle(
         GroupRecorder recorder) {
 
     /** For a node without a replica, which does not learn the feature level. */
-    public GatewayHandle(ActorRef<GatewayMessage> gateway, CompletionStage<String> stopped, GroupRecorder recorder) {
+    public GatewayHandle(GatewayPort gateway, CompletionStage<String> stopped, GroupRecorder recorder) {
         this(gateway, stopped, () -> FeatureLevel.BASE, () -> false, new DeletionProgress(), recorder);
     }
 }

@@ -10,10 +10,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /** Implements {@link Membership}: validates the node names and submits each change as an {@link AdminRequest}. */
-public final class GatewayMembership implements Membership {
+final class GatewayMembership implements Membership {
     private final BiFunction<AdminRequest, Duration, CompletionStage<MembersView>> adminRequests;
 
-    public GatewayMembership(BiFunction<AdminRequest, Duration, CompletionStage<MembersView>> adminRequests) {
+    GatewayMembership(BiFunction<AdminRequest, Duration, CompletionStage<MembersView>> adminRequests) {
         this.adminRequests = adminRequests;
     }
 

@@ -43,7 +43,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,8 +52,9 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("deprecation") // Replica still declares the methods of ReplicaAdmin
 public final class GatewayReplica<S> extends GatewayClient implements Replica<S>, ReplicaAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayReplica.class);
+    private static final long REPLY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final ActorRef<GatewayMessage> gateway;
+    private final GatewayPort gateway;
     private final StateMachine<S> machine;
     private final boolean hasEntities;
     private final QueryEvaluator evaluator;
@@ -82,7 +82,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         this.evaluator = new QueryEvaluator(group, machine);
         this.codec = codec;
         this.pages = new PendingPages(machine, codec);
-        this.streams = new WatchStreams<>(group, gateway, settings.watchBytesMax());
+        this.streams = new WatchStreams<>(group, gateway::tell, settings.watchBytesMax());
         handle.stopped().thenAccept(streams::stop);
     }
 
@@ -222,7 +222,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     /** Waits for a snapshot that includes the index of a read. */
     private <T> CompletionStage<T> awaitSnapshot(
             Duration timeout, boolean local, BiFunction<SnapshotWait, Long, CompletionStage<T>> request) {
-        SnapshotWait wait = new SnapshotWait(group, gateway, timeout, TIMER);
+        SnapshotWait wait = new SnapshotWait(group, gateway, timeout);
         CompletionStage<Long> readIndex = read((state, index) -> index, timeout, local);
         return readIndex
                 .thenCompose(index -> request.apply(wait, index))
@@ -268,12 +268,11 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
             return RequestSubmitter.refused(new NotAppliedException.Closed(why));
         }
         gateway.tell(new MachineMessage.AskPending(answer));
-        Future<?> timeout = TIMER.schedule(
+        Future<?> timeout = gateway.schedule(
                 () -> answer.completeExceptionally(new NotAppliedException.Closed("The replica of group " + group
                         + " has not listed its timers and effects within murmuration.ask-timeout. Run explain on this"
                         + " node, or ask another.")),
-                settings.askTimeout().toNanos(),
-                TimeUnit.NANOSECONDS);
+                settings.askTimeout().toNanos());
         return answer.whenCompleteAsync((pending, failure) -> timeout.cancel(false), submitter.callers());
     }
 
@@ -314,7 +313,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         CompletableFuture<Ancestry> answer = new CompletableFuture<>();
         gateway.tell(new GatewayMessage.AskAncestry(answer));
         Future<?> timeout =
-                TIMER.schedule(() -> answer.completeExceptionally(new TimeoutException()), 2, TimeUnit.SECONDS);
+                gateway.schedule(() -> answer.completeExceptionally(new TimeoutException()), REPLY_TIMEOUT_NANOS);
         return answer.whenCompleteAsync((ancestry, failure) -> timeout.cancel(false), submitter.callers());
     }
 
@@ -342,7 +341,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
             statusReplies.complete(down(ReplicaRole.STOPPED, why));
         }
         StatusReplies stalled = down(ReplicaRole.STALLED, "This node's Gateway is not responding.");
-        Future<?> timeout = TIMER.schedule(() -> statusReplies.complete(stalled), 2, TimeUnit.SECONDS);
+        Future<?> timeout = gateway.schedule(() -> statusReplies.complete(stalled), REPLY_TIMEOUT_NANOS);
         return statusReplies.whenComplete((answer, never) -> timeout.cancel(false));
     }
 

@@ -4,72 +4,64 @@ import io.murmuration.GroupSettings;
 import io.murmuration.NotAppliedException;
 import io.murmuration.StateComparison;
 import io.murmuration.actor.GatewayMessage;
-import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.WatchMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.VerifyDriver;
-import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Peer;
-import java.time.Duration;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Connects a {@link VerifyDriver} to the Gateway's actor and its callers. Used on the Gateway's thread. */
+/** Connects a {@link VerifyDriver} to its Gateway and its callers. Used on the Gateway's thread. */
 final class GatewayVerifier implements VerifyDriver.Host {
-    /** The driver's timer has fired. */
-    record Tick() implements GatewayMessage {}
-
     private final String group;
     private final GroupSettings settings;
-    private final ActorRef<GatewayMessage> self;
-    private final TimerScheduler<GatewayMessage> timers;
-    private final OutboundRoutes routes;
+    private final GatewayDriver.Host host;
+    private final RandomGenerator random;
     private final CompletionDispatcher completions;
     private final Supplier<@Nullable UUID> groupId;
     private final VerifyDriver driver;
-    private final Set<PendingResult> callers = new HashSet<>();
+    private final Set<PendingResult> callers = new LinkedHashSet<>();
 
-    private @Nullable ReplicaRefs replica;
+    private boolean replicaUp;
     private String whyDown = "The replica is being started.";
     private List<String> members;
 
     GatewayVerifier(
             String group,
             GroupSettings settings,
-            ActorRef<GatewayMessage> self,
-            TimerScheduler<GatewayMessage> timers,
-            OutboundRoutes routes,
+            GatewayDriver.Host host,
+            RandomGenerator random,
             CompletionDispatcher completions,
             Supplier<@Nullable UUID> groupId) {
         this.group = group;
         this.settings = settings;
-        this.self = self;
-        this.timers = timers;
-        this.routes = routes;
+        this.host = host;
+        this.random = random;
         this.completions = completions;
         this.groupId = groupId;
         this.members = settings.initialMembers();
         this.driver = new VerifyDriver(settings.node(), settings.electionTimeout(), this);
     }
 
+    void replicaUp() {
+        replicaUp = true;
+    }
+
     /** Follows the replica and its configuration. Ignores other messages. */
     void observe(GatewayMessage message) {
-        if (message instanceof GatewayMessage.ReplicaUp up) {
-            replica = up.refs();
-        } else if (message instanceof GatewayMessage.ReplicaDown down) {
-            replica = null;
+        if (message instanceof GatewayMessage.ReplicaDown down) {
+            replicaUp = false;
             whyDown = down.why();
         } else if (message instanceof WatchMessage.MembersAre news) {
             members = news.members().reachable().stream().map(Peer::node).toList();
@@ -95,12 +87,11 @@ final class GatewayVerifier implements VerifyDriver.Host {
             Set<String> contacts = new TreeSet<>(members);
             contacts.add(settings.node());
             callers.add(caller);
-            driver.start(UUID.randomUUID(), contacts, deadline, progress, result -> {
+            driver.start(new UUID(random.nextLong(), random.nextLong()), contacts, deadline, progress, result -> {
                 callers.remove(caller);
                 StateComparison comparison =
                         new StateComparison(group, result.index(), result.hashes(), result.unanswered());
                 completions.decided(caller, claim -> claim.complete(comparison));
-                completions.tell();
             });
         }
     }
@@ -108,10 +99,6 @@ final class GatewayVerifier implements VerifyDriver.Host {
     /** Returns whether the message belongs to a comparison. */
     boolean receive(Wire wire) {
         return driver.receive(wire);
-    }
-
-    void tick() {
-        driver.tick();
     }
 
     /** The Gateway has stopped. */
@@ -125,30 +112,30 @@ final class GatewayVerifier implements VerifyDriver.Host {
 
     @Override
     public long nanos() {
-        return System.nanoTime();
+        return host.nanos();
     }
 
     @Override
     public void tickAfter(long nanos) {
-        timers.startSingleTimer(new Tick(), Duration.ofNanos(nanos));
+        host.postLater(nanos, new GatewayMessage.Task("comparisons: tick", driver::tick));
     }
 
     @Override
     public void toGateway(String node, Wire wire) {
         if (node.equals(settings.node())) {
-            self.tell(wire);
+            host.toGateway(wire);
             return;
         }
-        routes.gateway(node).tell(wire);
+        host.send(Endpoint.GATEWAY, node, wire);
         if (wire.body() instanceof ClientRpc.Query) {
             // Two followers need not have talked since one of them restarted.
-            routes.introduce(node, wire);
+            host.introduce(node, wire);
         }
     }
 
     @Override
     public void toMachine(Wire wire) {
-        Objects.requireNonNull(replica).machine().tell(wire);
+        host.toMachine(wire);
     }
 
     @Override
@@ -158,6 +145,6 @@ final class GatewayVerifier implements VerifyDriver.Host {
 
     @Override
     public @Nullable String whyDown() {
-        return replica == null ? whyDown : null;
+        return replicaUp ? null : whyDown;
     }
 }

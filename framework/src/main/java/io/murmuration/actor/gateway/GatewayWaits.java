@@ -1,63 +1,40 @@
 package io.murmuration.actor.gateway;
 
-import io.murmuration.GroupSettings;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
-import io.murmuration.actor.transport.ChunkSize;
-import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.wait.WaitDriver;
-import io.murmuration.core.model.Codec;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a {@link WaitDriver} to its Gateway. */
 final class GatewayWaits implements WaitDriver.Host {
-    private final ActorRef<GatewayMessage> gateway;
+    private final GatewayPort gateway;
     private final CompletionDispatcher completions;
-    private final OutboundRoutes routes;
+    private final BiConsumer<String, Wire> toOtherGateway;
     private final @Nullable UsageReporter usage;
     private final Consumer<MachineMessage.Read> machine;
     private @Nullable Future<?> timer;
 
     GatewayWaits(
-            ActorRef<GatewayMessage> gateway,
+            GatewayPort gateway,
             CompletionDispatcher completions,
-            OutboundRoutes routes,
+            BiConsumer<String, Wire> toOtherGateway,
             @Nullable UsageReporter usage,
             Consumer<MachineMessage.Read> machine) {
         this.gateway = gateway;
         this.completions = completions;
-        this.routes = routes;
+        this.toOtherGateway = toOtherGateway;
         this.usage = usage;
         this.machine = machine;
     }
 
-    /** {@code evaluator} is null on a node without a replica. */
-    static WaitDriver.Context context(
-            ActorSystem<?> system,
-            String group,
-            GroupSettings settings,
-            Codec codec,
-            @Nullable QueryEvaluator evaluator) {
-        return new WaitDriver.Context(
-                group,
-                settings.node(),
-                settings.electionTimeout(),
-                codec,
-                evaluator == null ? null : evaluator::answer,
-                ChunkSize.ordinary(system.settings().config()),
-                NodeWaitBudget.of(system));
-    }
-
     @Override
     public long nanos() {
-        return System.nanoTime();
+        return gateway.nanos();
     }
 
     @Override
@@ -69,7 +46,7 @@ final class GatewayWaits implements WaitDriver.Host {
     @Override
     public void postLater(long delayNanos, GatewayMessage.Task task) {
         cancelTimer();
-        timer = GatewayClient.TIMER.schedule(() -> post(task), delayNanos, TimeUnit.NANOSECONDS);
+        timer = gateway.schedule(() -> post(task), delayNanos);
     }
 
     @Override
@@ -91,7 +68,7 @@ final class GatewayWaits implements WaitDriver.Host {
 
     @Override
     public void toGateway(String node, Wire wire) {
-        routes.gateway(node).tell(wire);
+        toOtherGateway.accept(node, wire);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.murmuration.actor.MachineActivity.Sample;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.core.apply.KeyLookup;
+import io.murmuration.core.model.table.TableFailed;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Objects;
@@ -61,13 +62,30 @@ final class PendingRead {
         handedOver = activity;
     }
 
-    /** Runs on the Machine's thread. */
-    void carryOut(Object state, @Nullable KeyLookup keys, long applied, CompletionDispatcher completions) {
+    /**
+     * Runs the read, on the Machine's thread. If the function throws, only its caller fails, except that an
+     * {@link OutOfMemoryError} is also rethrown.
+     */
+    void carryOut(
+            Object state, @Nullable KeyLookup keys, long applied, CompletionDispatcher completions, GatewayPort port) {
         running = true;
-        read.carryOut(
-                read.query() instanceof SpelledKeys.Lookup ? Objects.requireNonNull(keys) : state,
-                applied,
-                completions);
+        if (outcome().isSettled()) {
+            return;
+        }
+        Object subject = read.query() instanceof SpelledKeys.Lookup ? Objects.requireNonNull(keys) : state;
+        try {
+            Object value = read.query().apply(subject, applied);
+            completions.decided(outcome(), caller -> caller.complete(value));
+        } catch (Throwable failure) {
+            port.readThrew(failure);
+            if (failure instanceof TableFailed disk) {
+                throw disk; // the replica stops, and the read is repeated like any other that it has not answered
+            }
+            completions.decided(outcome(), caller -> caller.fail(failure));
+            if (failure instanceof OutOfMemoryError fatal) {
+                throw fatal;
+            }
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.murmuration.actor.gateway;
 
+import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.MachineActivity;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.core.apply.KeyLookup;
@@ -12,13 +13,20 @@ final class ReadBatch implements Reader {
     private final List<PendingRead> reads;
     private final MachineActivity machine;
     private final CompletionDispatcher readers;
-    private final Runnable done;
+    private final GatewayPort gateway;
+    private final GatewayMessage done;
     private @Nullable KeyLookup keys;
 
-    ReadBatch(List<PendingRead> reads, MachineActivity machine, CompletionDispatcher readers, Runnable done) {
+    ReadBatch(
+            List<PendingRead> reads,
+            MachineActivity machine,
+            CompletionDispatcher readers,
+            GatewayPort gateway,
+            GatewayMessage done) {
         this.reads = reads;
         this.machine = machine;
         this.readers = readers;
+        this.gateway = gateway;
         this.done = done;
     }
 
@@ -31,11 +39,16 @@ final class ReadBatch implements Reader {
     public void read(Object state, long applied) {
         MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
         try {
-            reads.forEach(read -> read.carryOut(state, keys, applied, readers));
+            reads.forEach(read -> read.carryOut(state, keys, applied, readers, gateway));
         } finally {
             machine.begin(interrupted);
             readers.tell();
         }
-        done.run();
+        gateway.tell(done);
+    }
+
+    @Override
+    public String toString() {
+        return reads.size() + " reads";
     }
 }

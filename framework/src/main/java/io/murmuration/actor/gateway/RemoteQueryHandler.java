@@ -5,8 +5,6 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.PendingResult;
-import io.murmuration.actor.transport.OutboundRoutes;
-import io.murmuration.actor.transport.RemoteSender;
 import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Refusal;
@@ -43,7 +41,7 @@ final class RemoteQueryHandler {
     private final String node;
     private final QueryEvaluator evaluator;
     private final Codec codec;
-    private final OutboundRoutes routes;
+    private final BiConsumer<String, Wire> toGateway;
     private final int replyBytesMax;
     private final Set<QueryKey> inFlight = ConcurrentHashMap.newKeySet();
 
@@ -53,11 +51,12 @@ final class RemoteQueryHandler {
     /** A query with its group and the client node that sent it. */
     private record Caller(UUID group, String node, ClientRpc.Query query) {}
 
-    RemoteQueryHandler(String node, QueryEvaluator evaluator, Codec codec, OutboundRoutes routes, int replyBytesMax) {
+    RemoteQueryHandler(
+            String node, QueryEvaluator evaluator, Codec codec, BiConsumer<String, Wire> toGateway, int replyBytesMax) {
         this.node = node;
         this.evaluator = evaluator;
         this.codec = codec;
-        this.routes = routes;
+        this.toGateway = toGateway;
         this.replyBytesMax = replyBytesMax;
     }
 
@@ -67,11 +66,11 @@ final class RemoteQueryHandler {
      * @param wire the envelope that identifies the client
      * @param why the reason, as a sentence
      */
-    static void refuse(String node, OutboundRoutes routes, Wire wire, ClientRpc.Query query, String why) {
+    static void refuse(String node, BiConsumer<String, Wire> toGateway, Wire wire, ClientRpc.Query query, String why) {
         Refusal refusal = Refusal.CLOSED;
         ClientRpc.QueryRefused refused =
                 new ClientRpc.QueryRefused(query.gatewayId(), query.id(), refusal, node + " reports: " + why);
-        routes.gateway(wire.from().node()).tell(new Wire(wire.group(), new Peer(node, query.gatewayId()), refused));
+        toGateway.accept(wire.from().node(), new Wire(wire.group(), new Peer(node, query.gatewayId()), refused));
     }
 
     /**
@@ -84,11 +83,11 @@ final class RemoteQueryHandler {
             UUID group,
             String client,
             ClientRpc.Query query,
+            long now,
             Executor decoder,
             BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
         QueryKey key = new QueryKey(query.gatewayId(), query.id());
         Caller caller = new Caller(group, client, query);
-        long now = System.nanoTime();
         if (inFlight.size() >= OPEN_MAX) {
             refuse(caller, Refusal.OVERLOADED, "Too many queries are waiting to be decoded. Retry later.");
         } else if (inFlight.add(key)) {
@@ -194,7 +193,6 @@ final class RemoteQueryHandler {
     }
 
     private void send(Caller caller, ClientRpc message) {
-        RemoteSender client = routes.gateway(caller.node());
-        client.tell(new Wire(caller.group(), new Peer(node, message.gatewayId()), message));
+        toGateway.accept(caller.node(), new Wire(caller.group(), new Peer(node, message.gatewayId()), message));
     }
 }

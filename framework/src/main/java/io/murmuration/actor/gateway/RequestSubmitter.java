@@ -47,6 +47,7 @@ public final class RequestSubmitter {
             + " none holds it back with murmuration.feature-level-max.";
 
     private final String group;
+    private final GatewayPort port;
     private final RequestInbox inbox;
     private final Set<Class<?>> commands;
     private final Codec codec;
@@ -73,7 +74,8 @@ public final class RequestSubmitter {
             GroupSettings settings,
             Executor callerExecutor) {
         this.group = group;
-        this.inbox = new RequestInbox(handle.gateway(), settings.gatewayBytesMax());
+        this.port = handle.gateway();
+        this.inbox = new RequestInbox(port::tell, settings.gatewayBytesMax());
         this.commands = Set.copyOf(commands);
         this.codec = codec;
         this.encoder = new LogEncoder(codec);
@@ -81,19 +83,19 @@ public final class RequestSubmitter {
         this.callerExecutor = callerExecutor;
         this.featureLevel = handle.featureLevel();
         this.recorder = handle.recorder();
-        this.spelledKeys = new SpelledKeys(this, new ResultTranslator(group, codec));
+        this.spelledKeys = new SpelledKeys(this, new ResultTranslator(group, codec, port));
         handle.stopped().thenAccept(this::onStop);
     }
 
     /** A request's start time, deadline and pending result. */
-    record Call(long askedAt, long deadline, PendingResult outcome) {}
+    public record Call(long askedAt, long deadline, PendingResult outcome) {}
 
     <R> CompletionStage<R> ask(Command<R> command, Duration timeout) {
         return ask(null, command, timeout);
     }
 
-    <R> CompletionStage<R> ask(@Nullable String key, Command<R> command, Duration timeout) {
-        long now = System.nanoTime();
+    public <R> CompletionStage<R> ask(@Nullable String key, Command<R> command, Duration timeout) {
+        long now = port.nanos();
         long nanos = nanos(timeout);
         require(command != null, "The command is null; pass a command object.");
         Class<?> type = command instanceof LogEncoder.Prepared<R> early ? early.type() : SealedTypes.classOf(command);
@@ -152,7 +154,7 @@ public final class RequestSubmitter {
     }
 
     CompletionStage<Void> intervene(Intervention intervention, Duration timeout) {
-        long now = System.nanoTime();
+        long now = port.nanos();
         GatewayMessage.Ask ask =
                 new GatewayMessage.Ask(intervention.encoded(), now, now + nanos(timeout), new PendingResult());
         return explained(
@@ -194,7 +196,7 @@ public final class RequestSubmitter {
 
     /** Submits a query for another node to answer. */
     <R> CompletionStage<R> query(Query<R> query, Duration timeout) {
-        long now = System.nanoTime();
+        long now = port.nanos();
         long nanos = nanos(timeout);
         require(query != null, "The query is null; pass a query object.");
         Encoded encoded;
@@ -209,7 +211,7 @@ public final class RequestSubmitter {
     /** Starts a wait for a condition or, without one, for another version. */
     <T> CompletableFuture<T> await(
             Query<?> query, @Nullable Predicate<Object> condition, @Nullable String version, Duration timeout) {
-        long now = System.nanoTime();
+        long now = port.nanos();
         long nanos = nanos(timeout);
         Encoded encoded;
         try {
@@ -263,7 +265,7 @@ public final class RequestSubmitter {
         return encoded;
     }
 
-    CompletionStage<MembersView> order(AdminRequest adminRequest, Duration timeout) {
+    public CompletionStage<MembersView> order(AdminRequest adminRequest, Duration timeout) {
         return call(
                 timeout,
                 call -> new GatewayMessage.AdminCall(adminRequest, call.askedAt(), call.deadline(), call.outcome()));
@@ -275,8 +277,8 @@ public final class RequestSubmitter {
     }
 
     /** Submits a request that needs no encoding: a read or an admin request. */
-    <T> CompletionStage<T> call(Duration timeout, Function<Call, GatewayMessage.Asked> what) {
-        long now = System.nanoTime();
+    public <T> CompletionStage<T> call(Duration timeout, Function<Call, GatewayMessage.Asked> what) {
+        long now = port.nanos();
         Call call = new Call(now, now + nanos(timeout), new PendingResult());
         return tell(what.apply(call));
     }
@@ -288,6 +290,10 @@ public final class RequestSubmitter {
     /** Fails a query that this node cannot answer. */
     <T> CompletionStage<T> refuseQuery(MurmurationException failure) {
         return refused(recorder.reads(false), failure);
+    }
+
+    GatewayPort port() {
+        return port;
     }
 
     /** Runs callers' callbacks, so that they block neither an actor nor a timer. */

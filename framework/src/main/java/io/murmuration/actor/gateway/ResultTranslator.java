@@ -13,19 +13,22 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Translates results for callers: decodes replies, and maps failures to the public exceptions. */
-public final class ResultTranslator {
+final class ResultTranslator {
     private static final Duration BACKLOG_RETRY = Duration.ofSeconds(1);
 
     private final String group;
     private final Codec codec;
+    private final GatewayPort port;
 
-    public ResultTranslator(String group, Codec codec) {
+    ResultTranslator(String group, Codec codec, GatewayPort port) {
         this.group = group;
         this.codec = codec;
+        this.port = port;
     }
 
     /** Completes a command with its reply or rejection. */
-    public void command(Effect.Answer answer, PendingResult.Claim caller) {
+    void command(Effect.Answer answer, PendingResult.Claim caller) {
+        port.beforeAnswer(answer);
         long index = answer.index();
         if (answer.reply() instanceof Reply.Replied replied) {
             decode(replied, index, caller);
@@ -94,7 +97,7 @@ public final class ResultTranslator {
     }
 
     /** Completes a query with another node's answer. */
-    public void query(Effect.QueryAnswer answer, PendingResult.Claim caller) {
+    void query(Effect.QueryAnswer answer, PendingResult.Claim caller) {
         if (answer.reply() instanceof Reply.Replied replied) {
             Object value;
             try {
@@ -122,7 +125,7 @@ public final class ResultTranslator {
      * @param fail the failure from the client core
      * @param trouble why this node's replica last stopped, if no command has completed since; otherwise empty
      */
-    public static RuntimeException exception(Effect.Fail fail, String trouble, String group) {
+    static RuntimeException exception(Effect.Fail fail, String trouble, String group) {
         String problem = Remedy.named(fail.sentence(), group);
         boolean waited = fail.failure() == Failure.UNKNOWN || fail.failure() == Failure.NO_LEADER;
         String sentence = waited && !trouble.isEmpty()

@@ -4,30 +4,26 @@ import io.murmuration.Backup;
 import io.murmuration.DeclinedException;
 import io.murmuration.MurmurationException;
 import io.murmuration.OutcomeUnknownException;
-import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /** One caller's wait for a snapshot that includes an index. Its timeout starts when it is created. */
 final class SnapshotWait {
     private final String group;
-    private final ActorRef<GatewayMessage> gateway;
+    private final GatewayPort gateway;
     private final Duration timeout;
-    private final ScheduledExecutorService timer;
-    private final long start = System.nanoTime();
+    private final long start;
 
-    SnapshotWait(String group, ActorRef<GatewayMessage> gateway, Duration timeout, ScheduledExecutorService timer) {
+    SnapshotWait(String group, GatewayPort gateway, Duration timeout) {
         this.group = group;
         this.gateway = gateway;
         this.timeout = timeout;
-        this.timer = timer;
+        this.start = gateway.nanos();
     }
 
     /** Completes with the snapshot's index once it is durable. */
@@ -55,10 +51,9 @@ final class SnapshotWait {
     }
 
     private void send(SnapshotsMessage.Waiter waiter, Supplier<MurmurationException> late) {
-        Future<?> deadline = timer.schedule(
+        Future<?> deadline = gateway.schedule(
                 () -> waiter.result().completeExceptionally(late.get()),
-                TimeUnit.NANOSECONDS.convert(timeout) - (System.nanoTime() - start),
-                TimeUnit.NANOSECONDS);
+                TimeUnit.NANOSECONDS.convert(timeout) - (gateway.nanos() - start));
         var unused = waiter.result().whenComplete((value, failure) -> deadline.cancel(false));
         gateway.tell(waiter);
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -90,9 +90,10 @@ final class SpelledKeys {
             if (previous == null) {
                 lookUp();
             } else {
-                unused = previous.copy()
-                        .completeOnTimeout(false, deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
-                        .thenRunAsync(this::lookUp, submitter.callers());
+                GatewayPort port = submitter.port();
+                CompletableFuture<Boolean> turn = previous.copy();
+                Future<?> timeout = port.schedule(() -> turn.complete(false), deadline - port.nanos());
+                unused = turn.thenRun(() -> timeout.cancel(false)).thenRunAsync(this::lookUp, submitter.callers());
             }
         }
 

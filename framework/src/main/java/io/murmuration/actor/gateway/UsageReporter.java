@@ -7,7 +7,7 @@ import java.util.function.Consumer;
  * Tells a client's actor when its Gateway needs to know the members, so that an idle client needs no timer. Under
  * steady load that takes one message in {@link #AHEAD_TIMEOUTS} T. Not thread-safe.
  */
-public final class UsageReporter {
+final class UsageReporter {
     private static final int AHEAD_TIMEOUTS = 10;
 
     private final Consumer<GroupMessage> parent;
@@ -16,7 +16,7 @@ public final class UsageReporter {
     private long detours;
     private long misroutedAt;
 
-    public UsageReporter(Consumer<GroupMessage> parent, long timeoutNanos, long now) {
+    UsageReporter(Consumer<GroupMessage> parent, long timeoutNanos, long now) {
         this.parent = parent;
         this.timeoutNanos = timeoutNanos;
         this.until = now;
@@ -24,7 +24,7 @@ public final class UsageReporter {
     }
 
     /** The Gateway has taken a request with this deadline. */
-    public void request(long deadline) {
+    void request(long deadline) {
         if (deadline - until > 0) {
             until = deadline + AHEAD_TIMEOUTS * timeoutNanos;
             parent.accept(new GroupMessage.InUse(until, false));
@@ -32,7 +32,7 @@ public final class UsageReporter {
     }
 
     /** The Gateway sends a message, and has changed its targets this often. Reported at most every T / 2. */
-    public void sending(long detoursSoFar, long now) {
+    void sending(long detoursSoFar, long now) {
         if (detoursSoFar != detours && now - misroutedAt >= timeoutNanos / 2) {
             detours = detoursSoFar;
             misroutedAt = now;

@@ -6,6 +6,7 @@ import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.LookupDriver;
+import io.murmuration.actor.gateway.ActorPort;
 import io.murmuration.actor.gateway.Gateway;
 import io.murmuration.actor.gateway.GatewayHandle;
 import io.murmuration.actor.metrics.GroupRecorder;
@@ -110,7 +111,7 @@ public final class ClientActor implements LookupDriver.Host {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ClientActor actor = new ClientActor(context, timers, group, settings, codec, routes, inbound, search);
             GroupRecorder recorder = NodeMetrics.of(context.getSystem()).newRecorder();
-            started.complete(new GatewayHandle(actor.gateway, actor.gatewayStopped, recorder));
+            started.complete(new GatewayHandle(new ActorPort(actor.gateway), actor.gatewayStopped, recorder));
             return actor.begin();
         }));
     }

@@ -9,6 +9,7 @@ import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.driver.GroupDriver;
 import io.murmuration.actor.driver.ReplicaLifecycle;
 import io.murmuration.actor.driver.StartMode;
+import io.murmuration.actor.gateway.ActorPort;
 import io.murmuration.actor.gateway.DeletionProgress;
 import io.murmuration.actor.gateway.Gateway;
 import io.murmuration.actor.gateway.GatewayHandle;
@@ -93,7 +94,12 @@ public final class GroupActor implements ReplicaLifecycle.Host {
                     mode,
                     deletion);
             started.complete(new GatewayHandle(
-                    gateway, gatewayStopped, supervisor.lifecycle::featureLevel, leads::get, deletion, recorder));
+                    new ActorPort(gateway),
+                    gatewayStopped,
+                    supervisor.lifecycle::featureLevel,
+                    leads::get,
+                    deletion,
+                    recorder));
             return supervisor.begin();
         }));
     }

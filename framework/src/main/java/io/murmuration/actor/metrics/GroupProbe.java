@@ -8,7 +8,7 @@ import io.murmuration.actor.status.Explainer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ public final class GroupProbe {
 
     private final String group;
     private final boolean client;
-    private final ActorRef<GatewayMessage> gateway;
+    private final Consumer<GatewayMessage> gateway;
     private final CompletableFuture<?> stopped;
     private final GroupRecorder recorder;
     private @Nullable CompletableFuture<StatusReplies> pending;
@@ -37,7 +37,7 @@ public final class GroupProbe {
     public GroupProbe(
             String group,
             boolean client,
-            ActorRef<GatewayMessage> gateway,
+            Consumer<GatewayMessage> gateway,
             CompletionStage<?> stopped,
             GroupRecorder recorder) {
         this.group = group;
@@ -64,7 +64,7 @@ public final class GroupProbe {
         if (pending == null) {
             pending = new CompletableFuture<>();
             askedAt = System.nanoTime();
-            gateway.tell(new GatewayMessage.AskStatus(pending));
+            gateway.accept(new GatewayMessage.AskStatus(pending));
         }
         return pending;
     }

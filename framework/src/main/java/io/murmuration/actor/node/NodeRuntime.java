@@ -360,7 +360,7 @@ public final class NodeRuntime {
 
     /** Returns the action that removes the group's series. */
     private Runnable addToMetrics(String group, boolean client, GatewayHandle handle) {
-        metrics.add(new GroupProbe(group, client, handle.gateway(), handle.stopped(), handle.recorder()));
+        metrics.add(new GroupProbe(group, client, handle.gateway()::tell, handle.stopped(), handle.recorder()));
         return metrics.removalOf(group);
     }
 

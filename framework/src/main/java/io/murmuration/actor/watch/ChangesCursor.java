@@ -8,7 +8,7 @@ import io.murmuration.core.apply.Told;
 import io.murmuration.core.apply.Watcher;
 import io.murmuration.machine.Changed;
 import java.util.Locale;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.function.Consumer;
 
 /** Fetches applied commands from a given index on, and tracks the position of one run of a stream. */
 final class ChangesCursor implements WatchStage.Cursor, Watcher {
@@ -18,7 +18,7 @@ final class ChangesCursor implements WatchStage.Cursor, Watcher {
     private final String group;
     private final long bytesMax;
     private final WatchStage.Receiver<Changed> stream;
-    private final ActorRef<GatewayMessage> gateway;
+    private final Consumer<GatewayMessage> gateway;
     private long cursor;
     private long number;
     private boolean inRange;
@@ -28,7 +28,7 @@ final class ChangesCursor implements WatchStage.Cursor, Watcher {
             long bytesMax,
             long from,
             WatchStage.Receiver<Changed> stream,
-            ActorRef<GatewayMessage> gateway) {
+            Consumer<GatewayMessage> gateway) {
         this.group = group;
         this.bytesMax = bytesMax;
         this.cursor = from;
@@ -46,7 +46,7 @@ final class ChangesCursor implements WatchStage.Cursor, Watcher {
         number++;
         Question question =
                 cursor == NEXT ? new Question.Position(this, number) : new Question.Changes(this, number, cursor);
-        gateway.tell(new WatchMessage.Ask(this, question));
+        gateway.accept(new WatchMessage.Ask(this, question));
     }
 
     @Override

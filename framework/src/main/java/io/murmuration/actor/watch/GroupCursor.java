@@ -5,16 +5,16 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupSubscriber;
 import io.murmuration.actor.WatchMessage;
 import java.util.List;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.function.Consumer;
 
 /** Fetches the group's leader and members whenever they differ from the last value delivered. */
 final class GroupCursor implements WatchStage.Cursor, GroupSubscriber {
     private final String group;
     private final WatchStage.Receiver<GroupChange> stream;
-    private final ActorRef<GatewayMessage> gateway;
+    private final Consumer<GatewayMessage> gateway;
     private long seen;
 
-    GroupCursor(String group, WatchStage.Receiver<GroupChange> stream, ActorRef<GatewayMessage> gateway) {
+    GroupCursor(String group, WatchStage.Receiver<GroupChange> stream, Consumer<GatewayMessage> gateway) {
         this.group = group;
         this.stream = stream;
         this.gateway = gateway;
@@ -28,7 +28,7 @@ final class GroupCursor implements WatchStage.Cursor, GroupSubscriber {
 
     @Override
     public void ask() {
-        gateway.tell(new WatchMessage.AskGroup(this, seen));
+        gateway.accept(new WatchMessage.AskGroup(this, seen));
     }
 
     @Override

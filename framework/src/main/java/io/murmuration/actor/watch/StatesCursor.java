@@ -7,7 +7,7 @@ import io.murmuration.core.apply.Question;
 import io.murmuration.core.apply.Told;
 import io.murmuration.core.apply.Watcher;
 import java.util.List;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches the latest state whenever it differs from the last one delivered. */
@@ -16,12 +16,12 @@ final class StatesCursor<S> implements WatchStage.Cursor, Watcher {
 
     private final String group;
     private final WatchStage.Receiver<Indexed<S>> stream;
-    private final ActorRef<GatewayMessage> gateway;
+    private final Consumer<GatewayMessage> gateway;
     private long seen = NONE;
     private @Nullable Object source;
     private long number;
 
-    StatesCursor(String group, WatchStage.Receiver<Indexed<S>> stream, ActorRef<GatewayMessage> gateway) {
+    StatesCursor(String group, WatchStage.Receiver<Indexed<S>> stream, Consumer<GatewayMessage> gateway) {
         this.group = group;
         this.stream = stream;
         this.gateway = gateway;
@@ -36,7 +36,7 @@ final class StatesCursor<S> implements WatchStage.Cursor, Watcher {
     @Override
     public void ask() {
         number++;
-        gateway.tell(new WatchMessage.Ask(this, new Question.Newest(this, number, seen, source)));
+        gateway.accept(new WatchMessage.Ask(this, new Question.Newest(this, number, seen, source)));
     }
 
     @Override

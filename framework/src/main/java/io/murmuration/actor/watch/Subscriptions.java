@@ -2,7 +2,6 @@ package io.murmuration.actor.watch;
 
 import io.murmuration.GroupChange;
 import io.murmuration.MembersView;
-import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupSubscriber;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.Subscriber;
@@ -12,9 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +23,7 @@ public final class Subscriptions {
     private final Set<Subscriber> joined = new LinkedHashSet<>();
     private final Map<Subscriber, Question> questions = new LinkedHashMap<>();
     private final Map<GroupSubscriber, Long> groupQuestions = new LinkedHashMap<>();
-    private @Nullable ActorRef<MachineMessage> machine;
+    private @Nullable Consumer<MachineMessage> machine;
     private @Nullable String closed;
 
     private long term;
@@ -35,7 +32,7 @@ public final class Subscriptions {
     private @Nullable GroupChange current;
     private long version;
 
-    public Behavior<GatewayMessage> on(WatchMessage message) {
+    public void on(WatchMessage message) {
         if (message instanceof WatchMessage.Join join) {
             join(join.subscriber());
         } else if (message instanceof WatchMessage.Leave leave) {
@@ -50,7 +47,6 @@ public final class Subscriptions {
             members = MembersView.of(news.members());
             groupMayHaveChanged();
         }
-        return Behaviors.same();
     }
 
     private void join(Subscriber subscriber) {
@@ -68,18 +64,18 @@ public final class Subscriptions {
             groupQuestions.remove(known);
         }
         if (asked != null && machine != null) {
-            machine.tell(new MachineMessage.Unwatch(asked.watcher()));
+            machine.accept(new MachineMessage.Unwatch(asked.watcher()));
         }
     }
 
     private void pass(Question question) {
         if (machine != null) {
-            machine.tell(new MachineMessage.Watch(question));
+            machine.accept(new MachineMessage.Watch(question));
         }
     }
 
     /** The state machine actor has started or restarted: sends it the pending requests. */
-    public void up(ActorRef<MachineMessage> next) {
+    public void up(Consumer<MachineMessage> next) {
         machine = next;
         questions.values().forEach(this::pass);
     }

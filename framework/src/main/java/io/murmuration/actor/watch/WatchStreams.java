@@ -8,8 +8,8 @@ import io.murmuration.actor.WatchMessage;
 import io.murmuration.machine.Changed;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchStreams<S> {
     private final String group;
-    private final ActorRef<GatewayMessage> gateway;
+    private final Consumer<GatewayMessage> gateway;
     private final long bytesMax;
     private final Set<Subscriber> running = ConcurrentHashMap.newKeySet();
     private volatile @Nullable String stopped;
 
-    public WatchStreams(String group, ActorRef<GatewayMessage> gateway, long bytesMax) {
+    public WatchStreams(String group, Consumer<GatewayMessage> gateway, long bytesMax) {
         this.group = group;
         this.gateway = gateway;
         this.bytesMax = bytesMax;
@@ -62,7 +62,7 @@ public final class WatchStreams<S> {
     /** Registers a stream. It is closed if the Gateway has stopped, or stops before handling the registration. */
     void join(Subscriber subscriber) {
         running.add(subscriber);
-        gateway.tell(new WatchMessage.Join(subscriber));
+        gateway.accept(new WatchMessage.Join(subscriber));
         String why = stopped;
         if (why != null) {
             subscriber.closed(why);
@@ -71,7 +71,7 @@ public final class WatchStreams<S> {
 
     void leave(Subscriber subscriber) {
         running.remove(subscriber);
-        gateway.tell(new WatchMessage.Leave(subscriber));
+        gateway.accept(new WatchMessage.Leave(subscriber));
     }
 
     /** Closes all streams. Called on the Gateway's thread when it has stopped. */

@@ -197,7 +197,7 @@ public final class GatewayFixture {
         Executor elsewhere = CompletionDispatcher.threads(kit.system());
         return new GatewayReplica<>(
                 "bank",
-                new GatewayHandle(some, stopped, GroupRecorder.disabled()),
+                new GatewayHandle(new ActorPort(some), stopped, GroupRecorder.disabled()),
                 MACHINE,
                 codec,
                 settings,
@@ -208,7 +208,7 @@ public final class GatewayFixture {
     GatewayClient client() {
         RequestSubmitter submitter = new RequestSubmitter(
                 "bank",
-                new GatewayHandle(gateway, stopped, GroupRecorder.disabled()),
+                new GatewayHandle(new ActorPort(gateway), stopped, GroupRecorder.disabled()),
                 MACHINE.commands(),
                 codec,
                 settings,

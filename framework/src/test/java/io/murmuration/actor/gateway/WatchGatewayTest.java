@@ -271,7 +271,7 @@ class WatchGatewayTest {
 
     @Test
     void refusesAWatchIfHistoryIsDisabledOrTheIndexIsInvalid() {
-        WatchStreams<Long> off = new WatchStreams<>("bank", fixture.gateway, 0);
+        WatchStreams<Long> off = new WatchStreams<>("bank", fixture.gateway::tell, 0);
 
         assertThatThrownBy(off::changes)
                 .isInstanceOf(IllegalStateException.class)

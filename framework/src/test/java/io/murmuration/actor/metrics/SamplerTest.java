@@ -15,7 +15,7 @@ final class SamplerTest {
     private final TestInbox<GatewayMessage> gateway = TestInbox.create();
     private final CompletableFuture<String> stopped = new CompletableFuture<>();
     private final Sampler sampler = new Sampler(
-            List.of(new GroupProbe("a", false, gateway.getRef(), stopped, GroupRecorder.disabled())), null, 1);
+            List.of(new GroupProbe("a", false, gateway.getRef()::tell, stopped, GroupRecorder.disabled())), null, 1);
 
     @Test
     void asksASilentGatewayOnlyOnceAndReportsItAsStalled() throws InterruptedException {

@@ -120,6 +120,30 @@ final class OtherMutants {
     static List<Mutant> gateway() {
         return List.of(
                 Mutant.of(
+                                "query of another node read locally",
+                                "thesis 6.4",
+                                "a node without a replica gets a stale answer")
+                        .patch(
+                                "actor/gateway/GatewayDriver.java",
+                                "client.read(request, nanos())",
+                                "client.readLocal(request, nanos())")
+                        .withShards("LOSS", "CRASH")
+                        .caughtBy("REAL_TIME"),
+                Mutant.of(
+                                "stopping Gateway reports commands as not applied",
+                                "command outcomes",
+                                "a command in flight takes effect after its caller was told that it did not")
+                        .patch(
+                                "actor/gateway/GatewayDriver.java",
+                                "driver.perform(client.close(closeReason, nanos()));",
+                                "")
+                        .patch(
+                                "actor/gateway/GatewayDriver.java",
+                                "replies::interrupted",
+                                "caller -> caller.fail(new NotAppliedException.Closed(closeReason))")
+                        .amongGroups(3)
+                        .caughtBy("HONEST_OUTCOME"),
+                Mutant.of(
                                 "timeout reported as not applied",
                                 "command outcomes",
                                 "a copy of the command may be in flight or in a log")

@@ -29,6 +29,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.NullMarked;
@@ -184,6 +185,7 @@ final class PatchedCode {
                         ShardedGroup.class,
                         StorageException.class,
                         TreePMap.class,
+                        Long2ObjectHashMap.class,
                         ActorSystem.class,
                         org.apache.pekko.actor.ActorSystem.class,
                         Option.class,

@@ -1,5 +1,7 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.WatchMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.election.Election;
@@ -10,6 +12,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Payload;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Formats events, entries and nodes compactly for traces and violation reports. */
@@ -19,10 +22,21 @@ public final class EventFormatter {
     private static final Pattern ENTRY = Pattern.compile("Entry\\[id=([^,]+), timeMillis=\\d+, payload=");
     private static final Pattern ENCODED = Pattern.compile("Encoded\\[0 [\\w.$]*?([\\w]+) +\\d+ bytes]");
 
+    /** The text of these messages has identity hashes, which differ between two runs of a seed. */
+    private static final Set<Class<?>> OPAQUE = Set.of(
+            GatewayMessage.Mail.class,
+            GatewayMessage.AskStatus.class,
+            GatewayMessage.AskAncestry.class,
+            WatchMessage.Join.class,
+            WatchMessage.AskGroup.class);
+
     private EventFormatter() {}
 
     public static String of(Object message) {
         Object body = message instanceof Wire wire ? wire.body() : message;
+        if (OPAQUE.contains(body.getClass())) {
+            return body.getClass().getSimpleName();
+        }
         String text = body.toString();
         text = UUID_TAIL.matcher(text).replaceAll("$1");
         text = ENTRY_ID.matcher(text).replaceAll("$1@$2");

@@ -7,7 +7,6 @@ import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.snapshot.Effect;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,20 +25,13 @@ public sealed interface Message {
     /** A client's request. Its timeout starts at {@code nanos}, on its node's clock. */
     record Asked(SimCall call, long nanos) implements Message {}
 
-    /** The state machine has served these reads. */
-    record ReadsDone(long handedOver, List<Long> numbers) implements Message {}
-
     /** Starts a comparison of the members' states. */
-    record Verify(UUID id, Set<String> contacts, long timeoutNanos, Consumer<HashCollector.Result> done)
-            implements Message {
+    record Verify(long timeoutNanos, Consumer<HashCollector.Result> done) implements Message {
         @Override
         public String toString() {
-            return "Verify[" + id + " " + contacts + "]";
+            return "Verify[]";
         }
     }
-
-    /** The timer of the comparisons has fired. */
-    record VerifyTick() implements Message {}
 
     /** A snapshot is encoded. */
     record Encoded(Effect.Encode request, Blocks bytes) implements Message {

@@ -7,7 +7,6 @@ import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StoreMessage;
-import io.murmuration.actor.WatchMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.ReplicaHost;
@@ -103,13 +102,9 @@ class SimActor implements ReplicaHost {
         post(ActorKind.GROUP, message);
     }
 
-    /** Streams are not simulated, but an application that places a group follows its members. */
     @Override
     public void toGateway(GatewayMessage message) {
-        if (!(message instanceof WatchMessage)
-                || (message instanceof WatchMessage.MembersAre && node.definition() != null)) {
-            post(ActorKind.GATEWAY, message);
-        }
+        post(ActorKind.GATEWAY, message);
     }
 
     void post(ActorKind to, Object message) {

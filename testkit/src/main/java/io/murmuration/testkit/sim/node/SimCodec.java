@@ -7,13 +7,13 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.ValueDigests;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.Reordered;
 import io.murmuration.testkit.sim.Violation;
@@ -27,13 +27,14 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a value as its index in a table, which is fast and deterministic. Equal replies share an index, so that the
- * nodes' reply caches can be compared. Each command gets its own. If there is a production codec, every value must
- * first survive a round trip through it.
+ * nodes' reply caches can be compared. Each SimCall's command gets its own. If there is a production codec, every value
+ * must first survive a round trip through it.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class SimCodec implements Codec {
@@ -58,6 +59,8 @@ public final class SimCodec implements Codec {
     private final List<Class<?>> effects;
     private final boolean entities;
     private @Nullable Violation refusedEntity;
+    private @Nullable SimCall asking;
+    private long layout;
     private int weight;
     private boolean upgrading;
     private boolean mutable;
@@ -112,34 +115,34 @@ public final class SimCodec implements Codec {
         weight = bytes;
     }
 
-    /** Encodes a submitted command. A command that a fold returns as its reply is encoded like any other reply. */
-    Encoded asked(SimCall call, Command<?> command, SimNode node) {
-        if (command instanceof OperatorCall operator) {
-            Encoded order = operator.on(node.machine()).encoded();
-            // Two calls can have the same bytes, and nothing reads the manifest.
-            Encoded logged = new Encoded(order.serializer(), "call " + calls.size(), order.bytes());
-            calls.put(logged, call);
-            return logged;
-        }
-        long layout = command instanceof Redeployment.Changing changing ? changing.layoutIn(node.release()) : 0;
-        Encoded logged = asked(call.key, command, layout);
-        calls.put(KeyedCommand.commandOf(logged), call);
+    Encoded asked(SimCall call, Intervention intervention) {
+        Encoded order = intervention.encoded();
+        // Two calls can have the same bytes, and nothing reads the manifest.
+        Encoded logged = new Encoded(order.serializer(), "call " + calls.size(), order.bytes());
+        calls.put(logged, call);
         return logged;
     }
 
-    Encoded asked(@Nullable String key, Command<?> command) {
-        return asked(key, command, 0);
+    /** Attributes the command that {@code submit} encodes to a call, and gives it the layout of the node's release. */
+    <T> T asking(SimCall call, SimNode node, Supplier<T> submit) {
+        asking = call;
+        layout = call.command instanceof Redeployment.Changing changing ? changing.layoutIn(node.release()) : 0;
+        try {
+            return submit.get();
+        } finally {
+            asking = null;
+            layout = 0;
+        }
     }
 
-    private Encoded asked(@Nullable String key, Command<?> command, long layout) {
-        Encoded encoded = asked(command);
-        return key == null
-                ? encoded
-                : new KeyedCommand(
-                                CombinedKeys.spellingsOf(key),
-                                layout << Integer.SIZE | fingerprint(command, encoded),
-                                encoded)
-                        .wrapped();
+    @Override
+    public Encodings encodeForLog(Object value) {
+        if (asking == null) {
+            return Codec.super.encodeForLog(value);
+        }
+        Encoded encoded = asked((Command<?>) value);
+        calls.put(encoded, asking);
+        return Encodings.of(encoded);
     }
 
     /** The call that submitted a logged command, or null. */
@@ -160,7 +163,7 @@ public final class SimCodec implements Codec {
     /** Equal commands share an index. */
     @Override
     public long fingerprint(Object command, Encoded encoded) {
-        return ByteBuffer.wrap(shared(command).bytes()).getInt();
+        return layout << Integer.SIZE | ByteBuffer.wrap(shared(command).bytes()).getInt();
     }
 
     private Encoded asked(Command<?> command) {

@@ -1,61 +1,115 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.GroupSettings;
+import io.murmuration.RemoteClient;
 import io.murmuration.actor.GatewayMessage;
-import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.MachineActivity;
+import io.murmuration.actor.StatusPart;
+import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.Wire;
-import io.murmuration.actor.driver.ClientDriver;
-import io.murmuration.core.client.Client;
+import io.murmuration.actor.gateway.DeletionProgress;
+import io.murmuration.actor.gateway.GatewayDriver;
+import io.murmuration.actor.gateway.GatewayHandle;
+import io.murmuration.actor.gateway.GatewayPort;
+import io.murmuration.actor.gateway.GatewayRemoteClient;
+import io.murmuration.actor.gateway.GatewayReplica;
+import io.murmuration.actor.gateway.QueryEvaluator;
+import io.murmuration.actor.gateway.RequestSubmitter;
+import io.murmuration.actor.metrics.GroupRecorder;
+import io.murmuration.actor.wait.WaitBudget;
+import io.murmuration.core.apply.Machine;
 import io.murmuration.core.client.ClientSettings;
 import io.murmuration.core.client.Crowd;
 import io.murmuration.core.client.Effect;
-import io.murmuration.core.client.Failure;
-import io.murmuration.core.client.Request;
-import io.murmuration.core.model.ClientRpc;
-import java.util.List;
-import java.util.NavigableMap;
+import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.machine.StateMachine;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
-/** Runs a {@link ClientDriver} for the simulated clients of one node. It outlives the replica. Not thread-safe. */
-class SimGateway extends SimActor implements ClientDriver.Host {
-    final Client core;
-    final ClientDriver driver;
-    final SimCodec codec;
-    private final SimVerifier verifier;
-    private final NavigableMap<Long, SimCall> calls = new TreeMap<>();
-    private long lastNumber;
+/** Runs the {@link GatewayDriver} of one node. It outlives the replica. Not thread-safe. */
+final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPort {
+    private static final GroupRecorder NO_METRICS = GroupRecorder.disabled();
+
+    private final GroupSettings settings;
+    private final GatewayHandle handle;
+    private final GatewayDriver driver;
+    private final MachineActivity activity = new MachineActivity(this::nanos);
+    /** Null if an application has started the group, and makes its own calls. */
+    private final @Nullable SimCaller caller;
+
     private boolean closed;
+    private boolean stopped;
 
-    SimGateway(SimNode node, List<String> members, SimRandom random) {
+    /** {@code placing} is null if the group starts with the process. */
+    SimGateway(SimNode node, @Nullable Placing placing, SimRandom random) {
         super(node, ActorKind.GATEWAY);
         SimGroup group = node.group();
-        NodeLimits limits = node.environment().limits();
-        ClientSettings settings = new ClientSettings(
+        CompletableFuture<String> ended = new CompletableFuture<>();
+        AtomicBoolean leads = new AtomicBoolean();
+        this.settings = settings(node, placing);
+        this.handle = new GatewayHandle(this, ended, node::activeLevel, leads::get, new DeletionProgress(), NO_METRICS);
+        this.caller = placing == null ? new SimCaller(node, handle, settings) : null;
+        ClientSettings client = new ClientSettings(
                 group.name(),
                 node.name(),
-                members,
+                settings.initialMembers(),
                 group.electionTimeout(),
-                limits.gatewayBytesMax(),
-                limits.machine().sessions().idle(),
-                new OtherGroups(node));
-        this.core = new Client(settings, random);
-        this.driver = new ClientDriver(group.name(), node.name(), core, this);
-        this.codec = group.codec();
-        this.verifier = new SimVerifier(this, driver::groupId);
+                settings.gatewayBytesMax(),
+                node.environment().limits().machine().sessions().idle(),
+                new OtherGroups());
+        boolean hasReplica = placing == null || placing.kind() != Placing.Kind.CLIENT;
+        GatewayDriver.Context context = new GatewayDriver.Context(
+                settings,
+                client,
+                group.codec(),
+                hasReplica ? new QueryEvaluator(group.name(), node.environment().machine(node)) : null,
+                Integer.MAX_VALUE,
+                caller == null ? node.environment().waitBudget(node) : new WaitBudget(0, 1, 1, new AtomicInteger()),
+                caller == null ? node::complete : caller,
+                random,
+                ended,
+                leads);
+        this.driver = new GatewayDriver(context, this, this);
+    }
+
+    /** A Gateway ignores the settings of the log, the snapshots and the election. */
+    private static GroupSettings settings(SimNode node, @Nullable Placing placing) {
+        long bytesMax = node.environment().limits().gatewayBytesMax();
+        long ignored = 1 << 20;
+        return new GroupSettings(
+                node.name(),
+                placing == null ? node.group().initialMembers() : placing.initialMembers(),
+                placing == null || placing.kind() != Placing.Kind.JOIN,
+                false,
+                node.group().electionTimeout(),
+                Duration.ofSeconds(5),
+                (int) Math.min(bytesMax, 128 << 10),
+                ignored,
+                0,
+                ignored / 2,
+                ignored,
+                bytesMax,
+                0,
+                "",
+                "",
+                "",
+                0,
+                OptionalInt.empty());
     }
 
     /** In three seconds out of four, behaves like a production node with many busy groups. */
     private final class OtherGroups implements Crowd {
-        private final SimNode home;
         private boolean waits;
-
-        OtherGroups(SimNode home) {
-            this.home = home;
-        }
 
         @Override
         public boolean isDense() {
-            return home.host().several() && Math.floorMod(home.nanos() / FaultProfile.SECOND, 4) != 0;
+            return node.host().several() && Math.floorMod(node.nanos() / FaultProfile.SECOND, 4) != 0;
         }
 
         /** The group's turn comes after the messages that are waiting. */
@@ -63,28 +117,60 @@ class SimGateway extends SimActor implements ClientDriver.Host {
         public boolean admits(int commands) {
             waits = !waits && isDense();
             if (waits) {
-                flushSoon();
+                toGateway(new GatewayMessage.Flush());
             }
             return !waits;
         }
     }
 
+    <S> GatewayReplica<S> replica(StateMachine<S> machine) {
+        SimGroup group = node.group();
+        return new GatewayReplica<>(group.name(), handle, machine, group.codec(), settings, node::complete);
+    }
+
+    RemoteClient client(StateMachine<?> machine) {
+        SimGroup group = node.group();
+        RequestSubmitter submitter =
+                new RequestSubmitter(group.name(), handle, machine.commands(), group.codec(), settings, node::complete);
+        return new GatewayRemoteClient(group.name(), submitter, settings, node.lookup()::members);
+    }
+
     void receive(Object message) {
-        if (verifier.receive(message)) {
+        if (message instanceof Message.Asked asked) {
+            Objects.requireNonNull(caller).submit(asked);
+        } else if (message instanceof Message.Verify verify) {
+            Objects.requireNonNull(caller).verify(verify);
+        } else if (message instanceof Message.ReplicaUp up) {
+            if (!stopped) {
+                driver.replicaUp(up.group(), activity);
+            }
+        } else {
+            drive((GatewayMessage) message);
+        }
+        resumeCaller();
+    }
+
+    private void drive(GatewayMessage message) {
+        if (stopped) {
             return;
         }
-        if (message instanceof Message.Asked asked) {
-            driver.perform(submit(asked, nanos()));
-            driver.updateTimer();
-        } else if (message instanceof Message.ReadsDone done) {
-            done.numbers().forEach(calls::remove);
-            driver.perform(core.readsDone(done.handedOver()));
-            driver.updateTimer();
-        } else if (message instanceof Message.ReplicaUp up) {
-            driver.replicaUp(up.group());
-        } else {
-            closed |= message instanceof GatewayMessage.Close;
-            driver.receive((GatewayMessage) message);
+        Machine<?> machine = node.machine();
+        if (machine != null) {
+            activity.waits(MachineActivity.Kind.IDLE, machine.applied().index(), 0);
+        }
+        driver.receive(message);
+        if (message instanceof GatewayMessage.Close close) {
+            closed = true;
+            stopped = close.ends();
+            if (stopped) {
+                driver.stop();
+            }
+        }
+    }
+
+    private void resumeCaller() {
+        if (caller != null) {
+            caller.resume();
         }
     }
 
@@ -93,90 +179,71 @@ class SimGateway extends SimActor implements ClientDriver.Host {
         return closed;
     }
 
-    /** The calls without a result, oldest first. */
-    List<SimCall> open() {
-        return List.copyOf(calls.values());
-    }
-
-    private List<Effect> submit(Message.Asked asked, long now) {
-        SimCall call = asked.call();
-        Request request = new Request(++lastNumber, asked.nanos(), asked.nanos() + call.timeoutNanos);
-        calls.put(request.number(), call);
-        if (call.adminRequest != null) {
-            return core.order(request, call.adminRequest, now);
-        } else if (call.command != null) {
-            return core.ask(request, codec.asked(call, call.command, node), now);
+    /** The process has died. */
+    void died() {
+        stopped = true;
+        if (caller != null) {
+            caller.died();
         }
-        return call.local ? core.readLocal(request, now) : core.read(request, now);
+    }
+
+    /** A {@link SimCall} has already waited in the mailbox, as a {@link Message.Asked}. */
+    @Override
+    public void tell(GatewayMessage message) {
+        if (caller != null && message instanceof GatewayMessage.Mail) {
+            caller.execute(() -> drive(message));
+        } else if (!stopped) {
+            node.post(ActorKind.CALLER, ActorKind.GATEWAY, message);
+        }
     }
 
     @Override
-    public void toLog(Wire wire) {
-        post(ActorKind.LOG, wire);
-    }
-
-    @Override
-    public void flushSoon() {
-        toGateway(new GatewayMessage.Flush());
-    }
-
-    @Override
-    public void answer(Effect.Answer answer) {
-        SimCall call = calls.remove(answer.number());
-        if (call != null) {
-            Object reply = answer.reply();
-            if (reply instanceof ClientRpc.Reply.Replied replied) {
-                reply = replied.isVoid() ? null : codec.decode(replied.value());
-            } else if (reply instanceof ClientRpc.Reply.Declined declined && declined.value() != null) {
-                call.rejection = codec.decode(declined.value());
+    public Future<?> schedule(Runnable task, long delayNanos) {
+        CompletableFuture<?> timer = new CompletableFuture<>();
+        // Time must pass, even on a clock that runs slow.
+        long delay = Math.max(delayNanos, 10 * FaultProfile.MICRO);
+        node.environment().postLater(node, ActorKind.CALLER, delay, new GatewayMessage.Task("timer", () -> {
+            if (timer.complete(null)) {
+                task.run();
+                resumeCaller();
             }
-            node.end(call, SimCall.Status.OK, answer.index(), reply);
-        }
-    }
-
-    @Override
-    public void settled(Effect.Settled settled) {
-        SimCall call = calls.remove(settled.number());
-        if (call != null) {
-            node.end(call, SimCall.Status.OK, 0, settled.members());
-        }
-    }
-
-    @Override
-    public void fail(Effect.Fail fail) {
-        SimCall call = calls.remove(fail.number());
-        if (call != null) {
-            boolean unknown = fail.failure() == Failure.UNKNOWN;
-            node.end(call, unknown ? SimCall.Status.UNKNOWN : SimCall.Status.FAILED, 0, fail.sentence());
-        }
-    }
-
-    @Override
-    public void read(Effect.Query query) {
-        Message.ReadsDone done = new Message.ReadsDone(query.handedOver(), query.numbers());
-        List<SimCall> asked = query.numbers().stream()
-                .map(calls::get)
-                .filter(Objects::nonNull)
-                .toList();
-        toMachine(new MachineMessage.Read(query.index(), (state, applied) -> {
-            FailedCheck.run(() -> asked.forEach(call -> serve(call, state, applied)));
-            node.post(ActorKind.MACHINE, ActorKind.GATEWAY, done);
         }));
-    }
-
-    /** Runs in the state machine, so the call may have timed out meanwhile. */
-    private void serve(SimCall call, Object live, long applied) {
-        if (call.status != SimCall.Status.OPEN) {
-            return;
-        }
-        Object state = node.detached(live);
-        node.environment().observer().read(node, call, state, applied);
-        EntityReads.check(node, call.query, live, state);
-        node.end(call, SimCall.Status.OK, applied, state);
+        return timer;
     }
 
     @Override
-    public void queryAnswer(Effect.QueryAnswer answer) {
-        throw new AssertionError("Simulated nodes read from their own replica, but one received " + answer);
+    public void postLater(long delayNanos, GatewayMessage.Task task) {
+        node.environment().postLater(node, ActorKind.GATEWAY, delayNanos, task);
     }
+
+    @Override
+    public void beforeAnswer(Effect.Answer answer) {
+        if (caller != null) {
+            caller.beforeAnswer(answer);
+        }
+    }
+
+    @Override
+    public void readThrew(Throwable thrown) {
+        // As in production, a read is repeated after the replica has stopped. It does not stop for a closed table.
+        if (!(thrown instanceof TableFailed disk) || disk.kind() == TableFailed.Kind.CLOSED) {
+            throw new FailedCheck(thrown);
+        }
+    }
+
+    @Override
+    public void collectStatus(StatusReplies replies, CompletableFuture<StatusReplies> answer) {
+        StatusReplies all = replies;
+        for (StatusPart part : node.statusParts()) {
+            all = all.with(part);
+        }
+        answer.complete(all);
+    }
+
+    /** Simulated nodes have no addresses. */
+    @Override
+    public void introduce(String other, Wire wire) {}
+
+    @Override
+    public void learnAddress(String other, String address) {}
 }

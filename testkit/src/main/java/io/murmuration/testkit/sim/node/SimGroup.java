@@ -69,6 +69,10 @@ public record SimGroup(
         return rejectsOnException() || hasEntities();
     }
 
+    public SimGroup withCodec(SimCodec other) {
+        return new SimGroup(name, names, initialMembers, releases, other, electionTimeout, laws);
+    }
+
     public SimGroup named(String other) {
         return new SimGroup(other, names, initialMembers, releases, codec, electionTimeout, laws);
     }

@@ -3,21 +3,23 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.CommandEncoder;
 import io.murmuration.Group;
 import io.murmuration.GroupChange;
+import io.murmuration.GroupClient;
 import io.murmuration.RemoteClient;
 import io.murmuration.Replica;
-import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.GroupSubscriber;
+import io.murmuration.actor.WatchMessage;
 import io.murmuration.actor.driver.Erasure;
+import io.murmuration.actor.gateway.GatewayReplica;
+import io.murmuration.actor.gateway.LogEncoder;
 import io.murmuration.actor.group.RemovalRule;
-import io.murmuration.core.apply.entities.RowCodec;
-import io.murmuration.machine.Command;
-import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.GroupHost;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 /** The groups of one simulated process, as an application starts and stops them. Not thread-safe. */
 public final class SimGroupHost implements GroupHost {
     private final SimHost host;
-    private final Map<String, SimGroupClient> started = new HashMap<>();
+    private final Map<String, GroupClient> started = new HashMap<>();
 
+    private final Map<Replica<?>, SimGateway> gateways = new HashMap<>();
     /** A group cannot start while its replica is being erased. */
     private final Map<String, CompletableFuture<Void>> erasing = new HashMap<>();
 
@@ -38,23 +41,10 @@ public final class SimGroupHost implements GroupHost {
         this.host = host;
     }
 
-    /** The encoder leaves commands as they are, for {@link SimCodec}. */
+    /** A service also asks under its own name, which no group has. Its shards come last, and share one codec. */
     @Override
     public CommandEncoder encoder(Group<?> group) {
-        return new Encoder(() -> new RowCodec(node(group.name()).group().codec()));
-    }
-
-    /** Looks the codec up late, because a service also asks for an encoder under a name that no group has. */
-    private record Encoder(Supplier<ValueCodec> codec) implements CommandEncoder, ValueCodec.Source {
-        @Override
-        public <R> Command<R> encode(@Nullable String key, Command<R> command) {
-            return new SimGroupClient.Keyed<>(key, command);
-        }
-
-        @Override
-        public ValueCodec values() {
-            return codec.get();
-        }
+        return new LogEncoder(host.nodes().get(host.nodes().size() - 1).group().codec());
     }
 
     private SimNode node(String group) {
@@ -84,20 +74,21 @@ public final class SimGroupHost implements GroupHost {
     @SuppressWarnings("unchecked") // the replica runs the machine of the group that was passed
     private <S> Replica<S> replica(Placing placing) {
         SimNode node = unused(placing.group());
-        SimGroupReplica replica = new SimGroupReplica(node, node.place(placing));
+        SimGateway gateway = node.place(placing);
+        Replica<?> replica = gateway.replica(placing.group().machine());
+        gateways.put(replica, gateway);
         started.put(placing.group().name(), replica);
         return (Replica<S>) replica;
     }
 
     @Override
     public RemoteClient client(Group<?> group, Supplier<Collection<String>> contacts) {
-        SimGroupClient known = started.get(group.name());
-        if (known != null && !(known instanceof Replica)) {
+        if (started.get(group.name()) instanceof RemoteClient known) {
             return known;
         }
         SimNode node = unused(group);
-        SimApiGateway gateway = node.place(new Placing(Placing.Kind.CLIENT, group, List.of(node.name()), contacts));
-        SimGroupClient client = new SimGroupClient(node, gateway, node.lookup()::members);
+        SimGateway gateway = node.place(new Placing(Placing.Kind.CLIENT, group, List.of(node.name()), contacts));
+        RemoteClient client = gateway.client(group.machine());
         started.put(group.name(), client);
         return client;
     }
@@ -116,11 +107,11 @@ public final class SimGroupHost implements GroupHost {
 
     @Override
     public CompletionStage<Void> stop(String group) {
-        SimGroupClient running = started.get(group);
+        GroupClient running = started.get(group);
         if (running == null) {
             return CompletableFuture.failedFuture(new IllegalStateException(group + " was not started."));
         }
-        return running.node.unplace().thenRunAsync(() -> started.remove(group, running), running.node::complete);
+        return node(group).unplace().thenRunAsync(() -> started.remove(group, running), node(group)::complete);
     }
 
     @Override
@@ -155,21 +146,34 @@ public final class SimGroupHost implements GroupHost {
 
     @Override
     public void watch(Replica<?> replica, Consumer<GroupChange> listener) {
-        ((SimGroupReplica) replica).gateway.watch(listener);
+        SimGateway gateway = Objects.requireNonNull(gateways.get(replica));
+        Watcher watcher = new Watcher(gateway, listener);
+        gateway.tell(new WatchMessage.Join(watcher));
+        gateway.tell(new WatchMessage.AskGroup(watcher, 0));
+    }
+
+    /** Stands in for the stream of {@link Replica#watchGroup}. */
+    private record Watcher(SimGateway gateway, Consumer<GroupChange> listener) implements GroupSubscriber {
+        @Override
+        public void told(long version, GroupChange change) {
+            gateway.node.complete(() -> {
+                listener.accept(change);
+                gateway.tell(new WatchMessage.AskGroup(this, version));
+            });
+        }
+
+        @Override
+        public void closed(String why) {}
     }
 
     @Override
     public CompletionStage<Ancestry> ancestry(Replica<?> replica) {
-        SimGroupReplica own = (SimGroupReplica) replica;
-        CompletableFuture<Ancestry> answer = new CompletableFuture<>();
-        own.gateway.driver.receive(new GatewayMessage.AskAncestry(answer));
-        return answer.thenApplyAsync(ancestry -> ancestry, own.node::complete);
+        return ((GatewayReplica<?>) replica).ancestry();
     }
 
     @Override
     public void supersede(Replica<?> replica, String groupId, String successorId, List<String> nodes) {
-        ((SimGroupReplica) replica)
-                .gateway.toGroup(
-                        new GroupMessage.Supersede(UUID.fromString(groupId), UUID.fromString(successorId), nodes));
+        ((GatewayReplica<?>) replica)
+                .tellGroup(new GroupMessage.Supersede(UUID.fromString(groupId), UUID.fromString(successorId), nodes));
     }
 }

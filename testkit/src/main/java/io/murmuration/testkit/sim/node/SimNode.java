@@ -120,7 +120,7 @@ public final class SimNode {
     private void startWithGateway() {
         gatewayInstance++;
         timers.forget(ActorKind.GATEWAY);
-        gateway = new SimGateway(this, group.initialMembers(), random.split());
+        gateway = new SimGateway(this, null, random.split());
         startLifecycle();
     }
 
@@ -130,11 +130,11 @@ public final class SimNode {
     }
 
     /** Starts a replica or a client for an application. */
-    SimApiGateway place(Placing how) {
+    SimGateway place(Placing how) {
         placing = how;
         closed = false;
         gatewayInstance++;
-        SimApiGateway started = new SimApiGateway(this, how, random.split());
+        SimGateway started = new SimGateway(this, how, random.split());
         gateway = started;
         if (how.kind() == Placing.Kind.CLIENT) {
             lookup = new SimLookup(this, how);
@@ -166,14 +166,12 @@ public final class SimNode {
         lifecycle = null;
         lookup = null;
         timers.forget(ActorKind.GROUP);
-        if (gateway instanceof SimApiGateway placed) {
-            placed.end(why);
+        running(gateway).receive(new GatewayMessage.Close(why, true));
+        if (placing != null) {
             gateway = null;
             gatewayInstance++;
             timers.forget(ActorKind.GATEWAY);
             closed = true;
-        } else {
-            running(gateway).receive(new GatewayMessage.Close(why, false));
         }
         CompletableFuture<Void> stopped = unplaced;
         unplaced = null;
@@ -204,7 +202,7 @@ public final class SimNode {
         tombstone = null;
         disk.crash(kept);
         if (ended != null) {
-            ended.open().forEach(call -> end(call, SimCall.Status.UNKNOWN, 0, "the process died"));
+            ended.died();
         }
     }
 
@@ -297,6 +295,11 @@ public final class SimNode {
 
     public void configure(Startup next) {
         startup = next;
+    }
+
+    /** The feature level that this node knows to be active. */
+    int activeLevel() {
+        return lifecycle == null ? FeatureLevel.BASE : lifecycle.featureLevel();
     }
 
     boolean allowsLineage() {
@@ -408,6 +411,8 @@ public final class SimNode {
     public void receive(ActorKind to, Object message) {
         if (to == ActorKind.GATEWAY) {
             running(gateway).receive(message);
+        } else if (to == ActorKind.CALLER) {
+            ((GatewayMessage.Task) message).action().run();
         } else if (to == ActorKind.GROUP && lookup != null) {
             lookup.driver.receive((GroupMessage) message);
         } else if (to == ActorKind.GROUP && replica == null) {

@@ -8,9 +8,6 @@ import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -51,12 +48,7 @@ final class StateComparisons {
         if (!node.up()) {
             return;
         }
-        // As in production, a node may know only an outdated configuration.
-        Set<String> contacts =
-                new TreeSet<>(calm ? group.group().names() : group.group().initialMembers());
-        contacts.add(node.name());
-        UUID id = new UUID(random.nextLong(), random.nextLong());
-        node.post(ActorKind.CALLER, ActorKind.GATEWAY, new Message.Verify(id, contacts, timeoutNanos, result -> {
+        node.post(ActorKind.CALLER, ActorKind.GATEWAY, new Message.Verify(timeoutNanos, result -> {
             check(node, result);
             done.accept(result);
         }));

@@ -1,13 +1,12 @@
 package io.murmuration.testkit.sim.scenario;
 
+import io.murmuration.MembersView;
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Ticket;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Parses admin requests from a script, and formats requests, results and configurations for the transcript. */
 final class ScenarioAdminRequests {
@@ -51,6 +50,10 @@ final class ScenarioAdminRequests {
     }
 
     static String of(Members members) {
+        return of(MembersView.of(members));
+    }
+
+    static String of(MembersView members) {
         String words = names(members.voters());
         if (!members.outgoing().isEmpty()) {
             words = names(members.outgoing()) + " and " + words + " jointly";
@@ -58,8 +61,8 @@ final class ScenarioAdminRequests {
         return members.learners().isEmpty() ? words : words + ", learners " + names(members.learners());
     }
 
-    private static String names(List<Peer> peers) {
-        return peers.isEmpty() ? "none" : peers.stream().map(Peer::node).collect(Collectors.joining(" "));
+    private static String names(List<String> nodes) {
+        return nodes.isEmpty() ? "none" : String.join(" ", nodes);
     }
 
     static String of(ClientRpc.Control control) {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.scenario;
 
+import io.murmuration.MembersView;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.election.Role;
@@ -241,7 +242,7 @@ final class ScenarioObserver implements SimObserver {
     }
 
     private String answer(SimCall call) {
-        if (call.answer instanceof Members members) {
+        if (call.answer instanceof MembersView members) {
             return "members " + ScenarioAdminRequests.of(members);
         }
         return call.answer instanceof Reply reply ? formatter.of(reply) : String.valueOf(call.answer);

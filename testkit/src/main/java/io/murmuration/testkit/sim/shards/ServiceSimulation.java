@@ -151,7 +151,11 @@ public final class ServiceSimulation implements Environment {
         for (int number = 0; number < names.size(); number++) {
             SimHost host = new SimHost(number, source.split());
             for (int place = 0; place < simulated.size(); place++) {
-                host.add(new SimNode(host, place, this, simulated.get(place), source.split()));
+                // The shards must share one codec, because the service has one encoder for all of them.
+                SimGroup group = simulated
+                        .get(place)
+                        .withCodec(simulated.get(Math.min(place, 1)).codec());
+                host.add(new SimNode(host, place, this, group, source.split()));
             }
             processes.add(new SimProcess(this, host));
         }

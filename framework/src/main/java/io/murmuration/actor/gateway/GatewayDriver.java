@@ -1,0 +1,641 @@
+package io.murmuration.actor.gateway;
+
+import io.murmuration.GroupSettings;
+import io.murmuration.MembersView;
+import io.murmuration.NotAppliedException;
+import io.murmuration.ReplicaRole;
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.GatewayMessage.Asked;
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineActivity;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.RequestInbox;
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.StatusReplies;
+import io.murmuration.actor.StopReason;
+import io.murmuration.actor.WatchMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.actor.driver.ClientDriver;
+import io.murmuration.actor.driver.DriverHost;
+import io.murmuration.actor.driver.Endpoint;
+import io.murmuration.actor.wait.WaitBudget;
+import io.murmuration.actor.wait.WaitDriver;
+import io.murmuration.actor.watch.Subscriptions;
+import io.murmuration.core.apply.KeyLookup;
+import io.murmuration.core.client.Client;
+import io.murmuration.core.client.ClientSettings;
+import io.murmuration.core.client.Effect;
+import io.murmuration.core.client.Failure;
+import io.murmuration.core.client.Request;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.KeyedCommand;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Handles all requests of one group on this node, by performing the effects of {@link Client}. It outlives the replica
+ * and is never restarted; each instance has its own sessions. {@link CompletionDispatcher} completes the callers'
+ * stages. Not thread-safe.
+ */
+public final class GatewayDriver implements ClientDriver.Host {
+    /** The actor or the simulated node that runs the driver. Its {@link #send} is called on any thread. */
+    public interface Host extends DriverHost {
+        /** Sends to the Log. Like the other actors of the replica, it is addressed only while that runs. */
+        void toLog(LogMessage message);
+
+        void toMachine(MachineMessage message);
+
+        void toSnapshots(SnapshotsMessage message);
+
+        void toGroup(GroupMessage message);
+
+        /** Sends to the Gateway itself, after the messages that are waiting. */
+        void toGateway(GatewayMessage message);
+
+        /** Sends to the Gateway itself after a delay. At most one task of each name is pending. */
+        void postLater(long delayNanos, GatewayMessage.Task task);
+
+        /** Completes {@code answer} with these replies and those of the running replica's actors. */
+        void collectStatus(StatusReplies replies, CompletableFuture<StatusReplies> answer);
+
+        /** Sends to another node's Gateway in a way that needs no earlier contact. */
+        void introduce(String node, Wire wire);
+
+        /** A node without a replica has announced its address. */
+        void learnAddress(String node, String address);
+    }
+
+    /**
+     * What a driver needs from its group and its node.
+     *
+     * @param evaluator answers queries from other nodes, or null on a node without a replica
+     * @param replyBytesMax the largest reply that fits into a message
+     * @param callers runs application code
+     * @param random generates ids, which two Gateways must never share
+     * @param stopped completed as described in {@link GatewayHandle#stopped}
+     * @param leads kept up to date for {@link GatewayHandle#leads}
+     */
+    public record Context(
+            GroupSettings settings,
+            ClientSettings client,
+            Codec codec,
+            @Nullable QueryEvaluator evaluator,
+            int replyBytesMax,
+            WaitBudget waitBudget,
+            Executor callers,
+            RandomGenerator random,
+            CompletableFuture<String> stopped,
+            AtomicBoolean leads) {}
+
+    /** The Machine has executed these reads. */
+    private record ReadsDone(long handedOver, List<Long> numbers) implements GatewayMessage {}
+
+    private static final String NOT_A_VOTER =
+            "This node is joining or leaving the group, so the voters answer queries.";
+
+    private final String group;
+    private final String node;
+    private final GroupSettings settings;
+    private final ResultTranslator replies;
+    private final Host host;
+    private final GatewayPort port;
+    private final BiConsumer<String, Wire> toOtherGateway;
+    private final @Nullable RemoteQueryHandler remoteQueries;
+    private final Client client;
+    private final ClientDriver driver;
+    private final CompletionDispatcher completions;
+    private final GatewayVerifier verifier;
+    private final WaitDriver waits;
+    /** Null on a node with a replica. */
+    private final @Nullable UsageReporter usage;
+
+    private final Subscriptions subscriptions = new Subscriptions();
+
+    private final Long2ObjectHashMap<PendingResult> commands = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<PendingRead> reads = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<PendingResult> queries = new Long2ObjectHashMap<>();
+    private final Map<Long, PendingResult> keyLookups = new HashMap<>();
+    private final CompletableFuture<String> stopped;
+    private final AtomicBoolean leads;
+    /** Sent to the replica, which bounds them, and may stop without having received them. */
+    private final List<SnapshotsMessage.Waiter> snapshotWaiters = new ArrayList<>();
+
+    private long lastNumber;
+    /** Known from the first request on. */
+    private @Nullable RequestInbox inbox;
+    /** How many commands the current message has answered. */
+    private int answered;
+
+    private boolean replicaUp;
+    private MachineActivity activity;
+    /** The voters as last reported, for the status of a replica that waits to be added. */
+    private List<String> voters = List.of();
+
+    private boolean reportsDelays;
+    private ReplicaRole role = ReplicaRole.RECOVERING;
+    private @Nullable StopReason stop;
+    private String why = "The replica is being started.";
+    /** Why the replica last stopped. Kept until a command is answered, because it may restart and fail again. */
+    private String lastFailure = "";
+
+    /** Outlasts {@link #lastFailure}, because other nodes answer commands while this replica has no state. */
+    private String lastStop = "";
+
+    private String closeReason = "The Gateway has been stopped.";
+
+    public GatewayDriver(Context context, Host host, GatewayPort port) {
+        Codec codec = context.codec();
+        QueryEvaluator evaluator = context.evaluator();
+        this.host = host;
+        this.port = port;
+        this.settings = context.settings();
+        this.group = context.client().group();
+        this.node = settings.node();
+        this.leads = context.leads();
+        this.stopped = context.stopped();
+        this.activity = new MachineActivity(port::nanos);
+        this.replies = new ResultTranslator(group, codec, port);
+        this.toOtherGateway = (to, wire) -> host.send(Endpoint.GATEWAY, to, wire);
+        this.remoteQueries = evaluator == null
+                ? null
+                : new RemoteQueryHandler(node, evaluator, codec, toOtherGateway, context.replyBytesMax());
+        this.completions = new CompletionDispatcher(context.callers());
+        this.client = new Client(context.client(), context.random());
+        client.recovering(evaluator != null);
+        this.usage = evaluator == null
+                ? new UsageReporter(host::toGroup, settings.electionTimeout().toNanos(), host.nanos())
+                : null;
+        this.driver = new ClientDriver(group, node, client, this);
+        this.verifier = new GatewayVerifier(group, settings, host, context.random(), completions, driver::groupId);
+        this.waits = new WaitDriver(
+                new WaitDriver.Context(
+                        group,
+                        node,
+                        settings.electionTimeout(),
+                        codec,
+                        evaluator == null ? null : evaluator::answer,
+                        context.replyBytesMax(),
+                        context.waitBudget()),
+                client,
+                driver,
+                new GatewayWaits(port, completions, toOtherGateway, usage, this::readForWaiters));
+    }
+
+    // ---- messages
+
+    /** Handles a message. After a {@link GatewayMessage.Close} that ends the Gateway, the host calls {@link #stop}. */
+    public void receive(GatewayMessage message) {
+        if (message instanceof GatewayMessage.Mail mail) {
+            onMail(mail);
+        } else if (message instanceof Wire wire) {
+            onWire(wire);
+        } else if (message instanceof GatewayMessage.Flush) {
+            drive(message);
+        } else if (message instanceof ReadsDone done) {
+            onReadsDone(done);
+        } else if (message instanceof GatewayMessage.LeaderIs news) {
+            onLeaderIs(news);
+        } else if (message instanceof WatchMessage watch) {
+            verifier.observe(watch);
+            subscriptions.on(watch);
+        } else if (message instanceof GatewayMessage.MembersAre news) {
+            onMembersAre(news);
+        } else if (message instanceof GatewayMessage.ReplicaDown down) {
+            onReplicaDown(down);
+        } else if (message instanceof GatewayMessage.AskStatus ask) {
+            onAskStatus(ask);
+        } else if (message instanceof GatewayMessage.RequestSnapshot) {
+            onRequestSnapshot();
+        } else if (message instanceof MachineMessage.AskPending ask) {
+            onAskPending(ask);
+        } else if (message instanceof SnapshotsMessage.Waiter waiter) {
+            onSnapshotWaiter(waiter);
+        } else if (message instanceof GatewayMessage.Reseed) {
+            host.toGroup(new GroupMessage.Reseed());
+        } else if (message instanceof GatewayMessage.ToGroup passed) {
+            host.toGroup(passed.message());
+        } else if (message instanceof GatewayMessage.Close close) {
+            onClose(close);
+        } else {
+            drive(message);
+        }
+        completions.tell();
+    }
+
+    private void onMail(GatewayMessage.Mail mail) {
+        long now = nanos();
+        inbox = mail.inbox();
+        inbox.read(asked -> take(asked, now));
+        driver.updateTimer();
+    }
+
+    private void take(Asked asked, long now) {
+        if (asked instanceof GatewayMessage.Verify verify) {
+            verifier.start(verify.deadline(), verify.outcome(), verify.progress());
+            return;
+        }
+        if (asked instanceof GatewayMessage.Await await) {
+            waits.start(await);
+            return;
+        }
+        if (usage != null) {
+            usage.request(asked.deadline());
+        }
+        if (asked instanceof GatewayMessage.FindGroup) {
+            boolean found = driver.groupId() != null;
+            completions.decided(asked.outcome(), caller -> caller.complete(found));
+            return;
+        }
+        if (client.forwardsQueries() && asked instanceof GatewayMessage.Read read && read.forward() != null) {
+            completions.run(read.forward());
+            return;
+        }
+        Request request = new Request(++lastNumber, asked.askedAt(), asked.deadline());
+        List<Effect> effects;
+        if (asked instanceof GatewayMessage.Ask ask) {
+            commands.put(request.number(), ask.outcome());
+            effects = client.ask(request, ask.command(), now);
+        } else if (asked instanceof GatewayMessage.Read read) {
+            reads.put(request.number(), new PendingRead(read, null));
+            effects = read.local() ? client.readLocal(request, now) : client.read(request, now);
+        } else if (asked instanceof GatewayMessage.Query query) {
+            (KeyedCommand.isKeyed(query.query()) ? keyLookups : queries).put(request.number(), query.outcome());
+            effects = client.query(request, query.query(), now);
+        } else {
+            commands.put(request.number(), asked.outcome());
+            effects = client.order(request, ((GatewayMessage.AdminCall) asked).adminRequest(), now);
+        }
+        driver.perform(effects);
+    }
+
+    private void onReadsDone(ReadsDone done) {
+        done.numbers().forEach(reads::remove);
+        driver.perform(client.readsDone(done.handedOver()));
+        driver.updateTimer();
+    }
+
+    /**
+     * Refuses a query while the replica is down, so that the client need not wait. A query has no effect, so this is
+     * safe even if the group's id is unknown.
+     */
+    private void serve(Wire wire, ClientRpc.Query query) {
+        UUID known = driver.groupId();
+        if (remoteQueries == null || !replicaUp || known == null) {
+            RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, why);
+        } else if (client.forwardsQueries()) {
+            RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, NOT_A_VOTER);
+        } else if (!waits.serve(wire, query)) {
+            remoteQueries.serve(
+                    known,
+                    wire.from().node(),
+                    query,
+                    nanos(),
+                    completions::run,
+                    (read, delayed) ->
+                            port.tell(new GatewayMessage.Task("query decoded", () -> onDecoded(read, delayed))));
+        }
+    }
+
+    private void onDecoded(GatewayMessage.Read read, Consumer<String> delayed) {
+        Request request = new Request(++lastNumber, read.askedAt(), read.deadline());
+        reads.put(request.number(), new PendingRead(read, delayed));
+        reportDelaysLater();
+        driver.perform(client.read(request, nanos()));
+        passOnQueries();
+    }
+
+    private void reportDelaysLater() {
+        if (!reportsDelays) {
+            reportsDelays = true;
+            host.postLater(
+                    settings.electionTimeout().toNanos() / 10,
+                    new GatewayMessage.Task("report delays", this::reportDelays));
+        }
+    }
+
+    /** Tells other nodes why their queries are slow. */
+    private void reportDelays() {
+        reportsDelays = false;
+        long now = nanos();
+        for (PendingRead read : reads.values()) {
+            if (!replicaUp || read.reportDelay(group, activity, leads.get(), now)) {
+                reportDelaysLater();
+            }
+        }
+    }
+
+    private void onMembersAre(GatewayMessage.MembersAre news) {
+        verifier.observe(news);
+        voters = news.members().votingNodes();
+        driver.receive(news);
+        passOnQueries();
+        driver.updateTimer();
+    }
+
+    /** A replica that is not a voter may never apply the index that a pending query waits for. */
+    private void passOnQueries() {
+        if (!client.forwardsQueries()) {
+            return;
+        }
+        Predicate<PendingRead> movable = read -> read != null && (read.isRemote() || read.forward() != null);
+        for (long number : client.withdrawReads(each -> movable.test(reads.get(each)))) {
+            PendingRead read = Objects.requireNonNull(reads.remove(number));
+            Runnable forward = read.forward();
+            if (forward != null) {
+                completions.run(forward);
+            } else {
+                completions.decided(read.outcome(), caller -> caller.fail(new NotAppliedException.Closed(NOT_A_VOTER)));
+            }
+        }
+    }
+
+    private void onWire(Wire wire) {
+        if (verifier.receive(wire)) {
+            return;
+        }
+        UUID id = driver.groupId();
+        if (wire.body() instanceof ClientRpc.IsAt announced) {
+            host.learnAddress(wire.from().node(), announced.address());
+        } else if (wire.body() instanceof ClientRpc.Query query && (id == null || id.equals(wire.group()))) {
+            serve(wire, query);
+            driver.updateTimer();
+        } else {
+            drive(wire);
+        }
+    }
+
+    private void onLeaderIs(GatewayMessage.LeaderIs news) {
+        if (replicaUp) {
+            leads.set(node.equals(news.leader()));
+            subscriptions.leaderIs(news.term(), news.leader());
+        }
+        drive(news);
+    }
+
+    /** Takes the place of {@link GatewayMessage.ReplicaUp}, whose actors only the host knows. */
+    public void replicaUp(UUID id, MachineActivity machine) {
+        replicaUp = true;
+        verifier.replicaUp();
+        activity = machine;
+        leads.set(false);
+        subscriptions.up(host::toMachine);
+        driver.replicaUp(id);
+        completions.tell();
+    }
+
+    private void onReplicaDown(GatewayMessage.ReplicaDown down) {
+        replicaUp = false;
+        replicaStopped(down.why());
+        verifier.observe(down);
+        role = down.role();
+        stop = down.stop();
+        why = down.why();
+        lastFailure = role == ReplicaRole.STOPPED ? why : lastFailure;
+        lastStop = role == ReplicaRole.STOPPED ? why : lastStop;
+        subscriptions.down();
+        drive(down);
+    }
+
+    private String trouble() {
+        return activity.sample().applied == 0 ? lastStop : lastFailure;
+    }
+
+    private void onAskStatus(GatewayMessage.AskStatus ask) {
+        UUID id = driver.groupId();
+        if (!replicaUp || id == null) {
+            StatusReplies parts = StatusReplies.down(
+                    group, id, settings, new StatusReplies.Down(role, stop, why, membersWhileDown()));
+            ask.parts().complete(parts.with(client.view(nanos())));
+        } else {
+            StatusReplies parts = StatusReplies.running(group, id, settings, trouble(), client.view(nanos()));
+            host.collectStatus(parts, ask.parts());
+        }
+    }
+
+    /** A replica that can only join has its own name as a placeholder for the initial members. */
+    private List<String> membersWhileDown() {
+        if (role == ReplicaRole.WAITING) {
+            return voters;
+        }
+        return !settings.mayBootstrap() && settings.initialMembers().equals(List.of(node))
+                ? voters
+                : settings.initialMembers();
+    }
+
+    private void onRequestSnapshot() {
+        if (replicaUp) {
+            host.toSnapshots(new SnapshotsMessage.Requested());
+        }
+    }
+
+    private void onAskPending(MachineMessage.AskPending ask) {
+        if (!replicaUp) {
+            ask.answer().completeExceptionally(new NotAppliedException.Closed(why));
+        } else {
+            host.toMachine(ask);
+        }
+    }
+
+    private void onSnapshotWaiter(SnapshotsMessage.Waiter waiter) {
+        if (!replicaUp) {
+            waiter.result().completeExceptionally(new NotAppliedException.Closed(why));
+        } else {
+            snapshotWaiters.removeIf(each -> each.result().isDone());
+            snapshotWaiters.add(waiter);
+            host.toSnapshots(waiter);
+        }
+    }
+
+    private void replicaStopped(String reason) {
+        leads.set(false);
+        for (SnapshotsMessage.Waiter waiter : snapshotWaiters) {
+            String during = waiter instanceof SnapshotsMessage.Export
+                    ? "the backup. Retry, or take the backup on another node. "
+                    : "the snapshot. Retry when it is running again. ";
+            waiter.result()
+                    .completeExceptionally(new NotAppliedException.Closed(
+                            "The replica of group " + group + " stopped during " + during + reason));
+        }
+        snapshotWaiters.clear();
+    }
+
+    private void onClose(GatewayMessage.Close close) {
+        closeReason = close.why();
+        replicaStopped(closeReason);
+        subscriptions.close(close.why());
+        if (!close.ends()) {
+            drive(close);
+        }
+    }
+
+    /** Fails all pending requests. The driver receives no message after this. */
+    public void stop() {
+        replicaStopped(closeReason);
+        driver.perform(client.close(closeReason, nanos()));
+        // Requests remain only if the driver failed between a decision and its effect, so their outcome is unknown.
+        commands.values().forEach(pending -> completions.decided(pending, replies::interrupted));
+        reads.values()
+                .forEach(pending -> completions.decided(
+                        pending.outcome(), caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
+        queries.putAll(keyLookups);
+        keyLookups.clear();
+        queries.values()
+                .forEach(pending -> completions.decided(
+                        pending, caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
+        verifier.stop(closeReason);
+        waits.close(closeReason);
+        completions.tell();
+        stopped.complete(closeReason);
+    }
+
+    // ---- effects
+
+    private void drive(GatewayMessage message) {
+        answered = 0;
+        boolean forwarded = client.forwardsQueries();
+        driver.receive(message);
+        if (!forwarded) {
+            passOnQueries();
+        }
+        answering(answered);
+    }
+
+    private void answering(int callers) {
+        if (inbox != null) {
+            inbox.answering(callers);
+        }
+    }
+
+    @Override
+    public long nanos() {
+        return host.nanos();
+    }
+
+    @Override
+    public void startTimer(long deadline) {
+        host.startTimer(deadline);
+    }
+
+    @Override
+    public Logger log() {
+        return host.log();
+    }
+
+    @Override
+    public void beforeEffect(Object effect) {
+        host.beforeEffect(effect);
+    }
+
+    @Override
+    public void accepted(Wire wire) {
+        host.accepted(wire);
+    }
+
+    @Override
+    public void send(Endpoint endpoint, String to, Wire wire) {
+        host.send(endpoint, to, wire);
+        if (usage != null) {
+            usage.sending(client.detours(), nanos());
+        }
+    }
+
+    @Override
+    public void toLog(Wire wire) {
+        host.toLog(wire);
+    }
+
+    @Override
+    public void answer(Effect.Answer answer) {
+        lastFailure = "";
+        answered++;
+        completions.decided(commands.remove(answer.number()), caller -> replies.command(answer, caller));
+    }
+
+    @Override
+    public void queryAnswer(Effect.QueryAnswer answer) {
+        completions.decided(queries.remove(answer.number()), caller -> replies.query(answer, caller));
+        completions.decided(
+                keyLookups.remove(answer.number()),
+                caller -> caller.complete(new KeyLookup.Result(answer.index(), answer.reply())));
+    }
+
+    @Override
+    public void settled(Effect.Settled settled) {
+        completions.decided(
+                commands.remove(settled.number()), operator -> operator.complete(MembersView.of(settled.members())));
+    }
+
+    @Override
+    public void fail(Effect.Fail fail) {
+        PendingRead read = reads.remove(fail.number());
+        RuntimeException exception =
+                ResultTranslator.exception(read == null ? fail : withCause(fail, read), lastFailure, group);
+        completions.decided(commands.remove(fail.number()), caller -> caller.fail(exception));
+        completions.decided(keyLookups.remove(fail.number()), caller -> caller.fail(exception));
+        completions.decided(queries.remove(fail.number()), caller -> caller.fail(exception));
+        completions.decided(read == null ? null : read.outcome(), caller -> caller.fail(exception));
+    }
+
+    /** Adds the cause to a read's timeout. The core does not know what the Machine was doing. */
+    private Effect.Fail withCause(Effect.Fail fail, PendingRead read) {
+        if (!replicaUp || fail.failure() == Failure.OVERLOADED || !read.isOverdue(nanos())) {
+            return fail;
+        }
+        String cause = read.whyLate(group, activity, leads.get(), fail.sentence());
+        return new Effect.Fail(fail.number(), fail.failure(), cause, fail.retryAfter());
+    }
+
+    @Override
+    public void read(Effect.Query query) {
+        MachineActivity machine = activity;
+        MachineActivity.Sample handedOver = machine.sample();
+        List<PendingRead> asked = new ArrayList<>(query.numbers().size());
+        for (long number : query.numbers()) {
+            PendingRead read = reads.get(number);
+            if (read != null) {
+                read.handOver(query.index(), handedOver);
+                asked.add(read);
+            }
+        }
+        answering(asked.size());
+        ReadsDone done = new ReadsDone(query.handedOver(), query.numbers());
+        CompletionDispatcher readers = completions.forAnotherThread();
+        ReadBatch batch = new ReadBatch(asked, machine, readers, port, done);
+        host.toMachine(new MachineMessage.Read(query.index(), batch));
+    }
+
+    private void readForWaiters(MachineMessage.Read read) {
+        MachineActivity machine = activity;
+        host.toMachine(new MachineMessage.Read(read.index(), (state, applied) -> {
+            MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
+            try {
+                read.reader().read(state, applied);
+            } finally {
+                machine.begin(interrupted);
+            }
+        }));
+    }
+
+    @Override
+    public void flushSoon() {
+        host.toGateway(new GatewayMessage.Flush());
+    }
+}
