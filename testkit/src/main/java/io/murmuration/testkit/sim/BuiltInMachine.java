@@ -44,7 +44,8 @@ enum BuiltInMachine {
                             .seed(seed))
                     .runQuietly(bank);
         }
-        if (this == REGISTERS || (this == MIXED && new SimRandom(~seed + 12).chance(0.4))) {
+        if (this == REGISTERS
+                || (this == MIXED && SimRandom.named(seed, "machine").chance(0.4))) {
             return settings.apply(SimulatedCluster.of(Registers.machine())
                             .withoutEncoding()
                             .seed(seed))

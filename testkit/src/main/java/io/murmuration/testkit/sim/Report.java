@@ -189,8 +189,8 @@ public record Report(
         return new Report(
                 seed,
                 groups,
-                simulation.steps(),
-                Duration.ofNanos(simulation.now()),
+                simulation.engine().steps(),
+                Duration.ofNanos(simulation.engine().now()),
                 ends.getOrDefault(Call.Outcome.ANSWERED, 0L) + ends.getOrDefault(Call.Outcome.REJECTED, 0L),
                 ends.getOrDefault(Call.Outcome.NOT_APPLIED, 0L),
                 ends.getOrDefault(Call.Outcome.UNKNOWN, 0L),
@@ -215,8 +215,8 @@ public record Report(
         return new Report(
                 seed,
                 simulation.groups().size(),
-                simulation.steps(),
-                Duration.ofNanos(simulation.now()),
+                simulation.engine().steps(),
+                Duration.ofNanos(simulation.engine().now()),
                 ends.getOrDefault(SimCall.Status.OK, 0L),
                 ends.getOrDefault(SimCall.Status.FAILED, 0L),
                 ends.getOrDefault(SimCall.Status.UNKNOWN, 0L),

@@ -17,7 +17,6 @@ import io.murmuration.testkit.sim.random.GroupProfile;
 import io.murmuration.testkit.sim.random.RunningGroup;
 import io.murmuration.testkit.sim.random.SimApplication;
 import io.murmuration.testkit.sim.random.Simulation;
-import io.murmuration.testkit.sim.random.ViolationReports;
 import io.murmuration.testkit.sim.shards.ServiceRun;
 import io.murmuration.testkit.sim.shards.ServiceSimulation;
 import java.time.Duration;
@@ -502,7 +501,7 @@ public final class SimulatedCluster<S> {
             return Report.of(seed, sharded.shards() + 1, simulation, lines.digest())
                     .with(Coverage.NONE, checks);
         } catch (Violation violation) {
-            throw simulation.report(violation, toString());
+            throw simulation.engine().report(violation, this + simulation.operatorActions());
         } finally {
             if (calls != null) {
                 simulation.calls().forEach(calls);
@@ -530,26 +529,19 @@ public final class SimulatedCluster<S> {
                 application,
                 seed,
                 lines);
-        simulation.disks().delaySyncs(syncDelay.toNanos());
-        checked(simulation, lines, () -> simulation.run(lasting().toNanos()), () -> reportCalls(simulation));
+        simulation.engine().disks().delaySyncs(syncDelay.toNanos());
+        checked(simulation, () -> simulation.run(lasting().toNanos()), () -> reportCalls(simulation));
         reportCalls(simulation);
         Report report = Report.of(seed, simulation, lines.digest());
-        checked(simulation, lines, simulation::runIncident, () -> {});
+        checked(simulation, simulation::runIncident, () -> {});
         return report.with(Coverage.of(simulation.tally()), checks);
     }
 
-    private void checked(Simulation simulation, Trace lines, Runnable part, Runnable onViolation) {
+    private void checked(Simulation simulation, Runnable part, Runnable onViolation) {
         try {
             part.run();
         } catch (Violation violation) {
-            Violation reported = ViolationReports.report(
-                    violation,
-                    seed,
-                    toString(),
-                    simulation.steps(),
-                    simulation.now(),
-                    simulation.profile().faults,
-                    lines);
+            Violation reported = simulation.engine().report(violation, toString());
             try {
                 onViolation.run();
             } catch (RuntimeException thrown) {
@@ -561,7 +553,7 @@ public final class SimulatedCluster<S> {
         } catch (RuntimeException | AssertionError | StackOverflowError broken) {
             throw new IllegalStateException(
                     "The simulator itself failed, so the run says nothing about the group: " + this + ","
-                            + " step " + simulation.steps()
+                            + " step " + simulation.engine().steps()
                             + ": " + broken,
                     broken);
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ElectionChecker {
     private final Map<Long, String> leaders = new HashMap<>();
     /** By node: the candidate that its current incarnation voted for in each term. */
-    private final Map<String, Map<Long, String>> votes = new HashMap<>();
+    private final Map<Integer, Map<Long, String>> votes = new HashMap<>();
     /** Every vote cast in the run. */
     private final Set<Vote> given = new HashSet<>();
     /** By node: the term and vote that would survive a power failure. */
@@ -47,7 +47,6 @@ final class ElectionChecker {
         this.fences = new long[group.names().size()];
         this.sentTerm = new long[group.names().size()];
         this.adoptedTerm = new long[group.names().size()];
-        group.names().forEach(name -> votes.put(name, new HashMap<>()));
     }
 
     void says(SimNode node, String other, ElectionRpc message) {
@@ -122,7 +121,7 @@ final class ElectionChecker {
     }
 
     private Map<Long, String> votes(SimNode node) {
-        return votes.computeIfAbsent(node.name(), name -> new HashMap<>());
+        return votes.computeIfAbsent(node.number(), number -> new HashMap<>());
     }
 
     void won(SimNode node, long term) {

@@ -82,6 +82,8 @@ public final class FaultProfile {
 
     private static final int ZONES = 3;
 
+    private final long seed;
+    private final Set<Fault> allowed;
     private final long[] distances = new long[ZONES];
     private long memoryBytesMax = Long.MAX_VALUE;
 
@@ -90,7 +92,10 @@ public final class FaultProfile {
 
     private static final Set<Fault> FAULTS = EnumSet.range(Fault.LOSS, Fault.CLOCK_JUMP);
 
-    public FaultProfile(Set<Fault> allowed, int nodes, long timeout, SimRandom random) {
+    public FaultProfile(Set<Fault> allowed, int nodes, long timeout, long seed) {
+        SimRandom random = SimRandom.named(seed, "profile");
+        this.seed = seed;
+        this.allowed = allowed;
         this.timeout = timeout;
         boolean quiet = random.chance(0.125);
         // Many runs have few kinds of fault, so that other faults do not interrupt a rare sequence of events.
@@ -133,20 +138,45 @@ public final class FaultProfile {
         limits = has(Fault.FEW_SESSIONS) ? fewSessions(wide, nodes, random) : wide;
     }
 
-    /** Uses a separate random stream, so that these faults do not change the other choices of a seed. */
-    public void drawLater(Set<Fault> allowed, SimRandom random) {
-        boolean few = allowed.size() <= FEW;
-        for (Fault fault : List.of(Fault.UPGRADE, Fault.MUTABLE_STATE)) {
-            if (random.chance(few ? NAMED : LATER) && allowed.contains(fault) && (few || !faults.isEmpty())) {
-                faults.add(fault);
-            }
-        }
+    /** Chooses the faults that only runs of independent groups have. */
+    public void drawForGroups(SimGroup group, boolean oneGroup) {
+        draw(Fault.UPGRADE, LATER);
+        draw(Fault.MUTABLE_STATE, LATER);
         if (allowed.contains(Fault.PLACED) && allowed.size() <= 2 * FEW) {
             faults.add(Fault.PLACED);
             if (allowed.contains(Fault.CHANGE_MEMBERS)) {
                 faults.add(Fault.CHANGE_MEMBERS);
             }
         }
+        if (draw(Fault.SCARCE_MEMORY, LATER)) {
+            // The budget is about the size of the logs of a short run.
+            memoryBytesMax = (long) rate(Fault.SCARCE_MEMORY, 4_000, 400_000, SimRandom.named(seed, "memory"));
+        }
+        if (draw(Fault.DISTANCE, LATER)) {
+            // Each pair of zones has its own delay, so that one follower may be near.
+            SimRandom zones = SimRandom.named(seed, "zones");
+            Arrays.setAll(distances, pair -> zones.nextLong(timeout / 24));
+        }
+        if (!faults.isEmpty() || allowed.size() < Fault.values().length) {
+            drawIncident(oneGroup, SimRandom.named(seed, "kind of incident"));
+        }
+        draw(Fault.VERIFY, LATER);
+        if (group.hasEntities()) {
+            draw(Fault.DAMAGED_TABLE, 0.5);
+        }
+        if (group.releases().stream()
+                .anyMatch(release -> !release.options().effects().isEmpty())) {
+            draw(Fault.UNRELIABLE_RECEIVER, 0.5);
+        }
+    }
+
+    /** Enables a fault in this share of the runs that have any. */
+    private boolean draw(Fault fault, double share) {
+        boolean few = allowed.size() <= FEW;
+        return SimRandom.named(seed, fault.name()).chance(few ? NAMED : share)
+                && allowed.contains(fault)
+                && (few || !faults.isEmpty())
+                && faults.add(fault);
     }
 
     /** Limits the sessions, but leaves room for one per node so that the group recovers after the faults end. */
@@ -196,8 +226,8 @@ public final class FaultProfile {
         return has(fault) ? drawn : 0;
     }
 
-    /** Uses a separate random stream. An incident needs the latest feature level, and a run has at most one. */
-    public void drawIncident(Set<Fault> allowed, boolean oneGroup, SimRandom random) {
+    /** An incident needs the latest feature level, and a run has at most one. */
+    private void drawIncident(boolean oneGroup, SimRandom random) {
         boolean few = allowed.size() <= FEW;
         if (has(Fault.UPGRADE) || !random.chance(few ? NAMED : ACTIVATED)) {
             return;
@@ -214,53 +244,9 @@ public final class FaultProfile {
         }
     }
 
-    /** Uses a separate random stream. The budget is about the size of the logs of a short run. */
-    public void drawMemory(Set<Fault> allowed, SimRandom random) {
-        boolean few = allowed.size() <= FEW;
-        if (random.chance(few ? NAMED : LATER) && allowed.contains(Fault.SCARCE_MEMORY) && (few || !faults.isEmpty())) {
-            faults.add(Fault.SCARCE_MEMORY);
-            memoryBytesMax = (long) rate(Fault.SCARCE_MEMORY, 4_000, 400_000, random);
-        }
-    }
-
-    /** Uses a separate random stream. */
-    public void drawVerify(Set<Fault> allowed, SimRandom random) {
-        boolean few = allowed.size() <= FEW;
-        if (random.chance(few ? NAMED : LATER) && allowed.contains(Fault.VERIFY) && (few || !faults.isEmpty())) {
-            faults.add(Fault.VERIFY);
-        }
-    }
-
-    /** Uses a separate random stream. Each pair of zones has its own delay, so that one follower may be near. */
-    public void drawDistance(Set<Fault> allowed, SimRandom random) {
-        boolean few = allowed.size() <= FEW;
-        if (random.chance(few ? NAMED : LATER) && allowed.contains(Fault.DISTANCE) && (few || !faults.isEmpty())) {
-            faults.add(Fault.DISTANCE);
-            Arrays.setAll(distances, pair -> random.nextLong(timeout / 24));
-        }
-    }
-
     /** The one-way delay between two nodes, in addition to {@link #hop}. */
     public long distance(int from, int to) {
         return from % ZONES == to % ZONES ? 0 : distances[(from + to) % ZONES];
-    }
-
-    /** Uses a separate random stream. Only for a state machine that emits effects. */
-    public void drawReceiver(Set<Fault> allowed, SimRandom random) {
-        boolean few = allowed.size() <= FEW;
-        if (random.chance(few ? NAMED : 0.5)
-                && allowed.contains(Fault.UNRELIABLE_RECEIVER)
-                && (few || !faults.isEmpty())) {
-            faults.add(Fault.UNRELIABLE_RECEIVER);
-        }
-    }
-
-    /** Uses a separate random stream. Only for a machine of entities. */
-    public void drawTableDamage(Set<Fault> allowed, SimRandom random) {
-        boolean few = allowed.size() <= FEW;
-        if (random.chance(few ? NAMED : 0.5) && allowed.contains(Fault.DAMAGED_TABLE) && (few || !faults.isEmpty())) {
-            faults.add(Fault.DAMAGED_TABLE);
-        }
     }
 
     public long memoryBytesMax() {

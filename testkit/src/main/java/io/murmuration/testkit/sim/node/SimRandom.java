@@ -17,6 +17,11 @@ public final class SimRandom implements RandomGenerator {
         this.state = mix(seed + GOLDEN);
     }
 
+    /** Returns a stream that depends only on the seed and its name, so that a new stream changes no other. */
+    public static SimRandom named(long seed, String name) {
+        return new SimRandom(mix(seed) + GOLDEN * name.hashCode());
+    }
+
     /** Returns an independent generator: drawing from one does not affect the other. */
     public SimRandom split() {
         return new SimRandom(nextLong());

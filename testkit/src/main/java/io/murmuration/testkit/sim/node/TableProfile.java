@@ -37,7 +37,7 @@ public final class TableProfile {
     /** {@code initial} is the initial state of the application's machine. */
     public TableProfile(Object initial, long seed) {
         this.initial = initial;
-        this.random = new SimRandom(~seed + 30);
+        this.random = SimRandom.named(seed, "tables");
         this.diskShare = random.pick(DISK_SHARES);
         this.changesBytes = (long) ((hasFewEntities() ? 300 : 1_200) * StrictMath.pow(30, random.nextDouble()));
     }

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
@@ -30,6 +31,7 @@ final class FaultInjector {
     private static final int LASTING_TIMEOUTS = 2;
 
     private final Simulation simulation;
+    private final SimEngine engine;
     private final FaultProfile profile;
     private final SimRandom random;
     private final NodeDownHints hints;
@@ -39,6 +41,7 @@ final class FaultInjector {
 
     FaultInjector(Simulation simulation, FaultProfile profile, SimRandom random, NodeDownHints hints) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.profile = profile;
         this.random = random;
         this.hints = hints;
@@ -78,7 +81,7 @@ final class FaultInjector {
     }
 
     private void next() {
-        simulation.later(random.around(profile.interval), "", () -> {
+        engine.later(random.around(profile.interval), "", () -> {
             if (!calm) {
                 if (!simulation.idlePeriods().now()) {
                     inject(random.pick(events), victim());
@@ -109,7 +112,7 @@ final class FaultInjector {
         switch (fault) {
             case CUT -> cut(2 * lasting);
             case ONE_WAY -> oneWay(node, lasting);
-            case PAUSE -> simulation.pause(node, lasting / 2);
+            case PAUSE -> engine.pause(node, lasting / 2);
             case CRASH -> simulation.kill(node, "SIGKILL", lasting);
             case POWER_FAILURE ->
                 simulation
@@ -153,11 +156,11 @@ final class FaultInjector {
         for (SimNode one : simulation.nodes()) {
             text.append((sides >> one.number() & 1) == 0 ? one.name() + " " : "");
         }
-        simulation.trace(text.append("off from the others").toString());
+        engine.trace(text.append("off from the others").toString());
         for (SimNode one : simulation.nodes()) {
             for (SimNode other : simulation.nodes()) {
                 if ((sides >> one.number() & 1) != (sides >> other.number() & 1)) {
-                    simulation.network().cut(one.number(), other.number(), simulation.now() + lasting);
+                    engine.network().cut(one.number(), other.number(), engine.now() + lasting);
                 }
             }
         }
@@ -176,30 +179,29 @@ final class FaultInjector {
     private void oneWay(SimNode node, long lasting) {
         int other = random.nextInt(simulation.nodes().size());
         if (other != node.number()) {
-            simulation.trace("cut the link from " + node.name() + " to "
+            engine.trace("cut the link from " + node.name() + " to "
                     + simulation.nodes().get(other).name());
-            simulation.network().cut(node.number(), other, simulation.now() + lasting);
+            engine.network().cut(node.number(), other, engine.now() + lasting);
         }
     }
 
     private void failActor(SimNode node) {
         if (node.up() && node.election() != null) {
-            simulation.trace("an actor of " + node.label() + " fails");
+            engine.trace("an actor of " + node.label() + " fails");
             node.stopReplica("An actor failed.");
         }
     }
 
     private void fill(SimNode node, long lasting) {
         if (node.group().hasEntities() && random.nextBoolean()) {
-            simulation.trace(
-                    "the tables of " + node.label() + " have no room for " + lasting / FaultProfile.MILLI + " ms");
+            engine.trace("the tables of " + node.label() + " have no room for " + lasting / FaultProfile.MILLI + " ms");
             node.disk().tables().full(true);
-            simulation.later(lasting, "", () -> node.disk().tables().full(false));
+            engine.later(lasting, "", () -> node.disk().tables().full(false));
             return;
         }
-        simulation.trace("the disk of " + node.name() + " is full for " + lasting / FaultProfile.MILLI + " ms");
+        engine.trace("the disk of " + node.name() + " is full for " + lasting / FaultProfile.MILLI + " ms");
         full(node, true);
-        simulation.later(lasting, "the disk of " + node.name() + " has space again", () -> full(node, false));
+        engine.later(lasting, "the disk of " + node.name() + " has space again", () -> full(node, false));
     }
 
     private static void full(SimNode node, boolean now) {
@@ -221,7 +223,7 @@ final class FaultInjector {
     }
 
     private void damage(SimNode node, long down) {
-        simulation.trace("a record of " + node.name() + " is corrupted");
+        engine.trace("a record of " + node.name() + " is corrupted");
         // The groups share a journal, so none can read past the corrupt record.
         for (SimNode each : node.host().nodes()) {
             each.lose();
@@ -231,7 +233,7 @@ final class FaultInjector {
     }
 
     private void damageSnapshot(SimNode node, long down) {
-        simulation.trace("the newest snapshot of " + node.label() + " is corrupted");
+        engine.trace("the newest snapshot of " + node.label() + " is corrupted");
         node.disk().damageSnapshot();
         if (random.nextBoolean()) {
             simulation.kill(node, "its machine restarts", down);
@@ -241,28 +243,28 @@ final class FaultInjector {
     private void damageTable(SimNode node, long down) {
         if (random.chance(0.25)) {
             simulation.kill(node, "its machine restarts", down);
-            simulation.trace("an older checkpoint replaces the newest of " + node.label());
+            engine.trace("an older checkpoint replaces the newest of " + node.label());
             node.disk().tables().tamper(random);
         } else {
-            simulation.trace("the table of " + node.label() + " is corrupted");
+            engine.trace("the table of " + node.label() + " is corrupted");
             node.disk().tables().damage(random);
         }
     }
 
     private void wipe(SimNode node, long down) {
         simulation.kill(node, "its machine is replaced", down);
-        simulation.trace("the disk of " + node.name() + " is lost");
+        engine.trace("the disk of " + node.name() + " is lost");
         node.host().nodes().forEach(SimNode::lose);
         node.host().wipe();
     }
 
     private void drift(SimNode node, long ppm) {
-        simulation.trace("the clock of " + node.name() + " drifts by " + ppm + " ppm");
-        node.clock().drift(ppm, simulation.now());
+        engine.trace("the clock of " + node.name() + " drifts by " + ppm + " ppm");
+        node.clock().drift(ppm, engine.now());
     }
 
     private void jump(SimNode node, long millis) {
-        simulation.trace("the wall clock of " + node.name() + " jumps by " + millis + " ms");
+        engine.trace("the wall clock of " + node.name() + " jumps by " + millis + " ms");
         node.clock().jump(millis);
     }
 }

@@ -61,11 +61,6 @@ public final class GroupProfile {
         this.stops = faultFree || count == 1 || !stopped ? 0 : between;
     }
 
-    /** Returns a new random stream that does not affect the first group. */
-    SimRandom split() {
-        return random.split();
-    }
-
     static String name(int place) {
         return String.valueOf((char) ('a' + place));
     }

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
@@ -9,6 +10,7 @@ import java.util.List;
 /** Gracefully stops one group on one node at a time, and restarts it later in the same process. Not thread-safe. */
 final class GroupRestarts {
     private final Simulation simulation;
+    private final SimEngine engine;
     private final GroupProfile profile;
     private final SimRandom random;
     private final long timeout;
@@ -17,6 +19,7 @@ final class GroupRestarts {
 
     GroupRestarts(Simulation simulation, GroupProfile profile, SimRandom random) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.profile = profile;
         this.random = random;
         this.timeout = simulation.profile().timeout;
@@ -39,7 +42,7 @@ final class GroupRestarts {
     }
 
     private void next() {
-        simulation.later(random.around(profile.stops * timeout), "", () -> {
+        engine.later(random.around(profile.stops * timeout), "", () -> {
             if (!calm) {
                 if (!simulation.idlePeriods().now()) {
                     stopGroup();
@@ -68,12 +71,12 @@ final class GroupRestarts {
         }
         SimNode node = random.pick(leader ? leaders : running);
         count++;
-        simulation.trace(node.label() + " is stopped, while the node's other groups keep running");
-        simulation.later(node, ActorKind.CALLER, 0, " stops", () -> {
+        engine.trace(node.label() + " is stopped, while the node's other groups keep running");
+        engine.later(node, ActorKind.CALLER, 0, " stops", () -> {
             if (!calm) {
                 node.stopGroup();
             }
         });
-        simulation.later(node, ActorKind.CALLER, lasting, " starts again", node::startGroup);
+        engine.later(node, ActorKind.CALLER, lasting, " starts again", node::startGroup);
     }
 }

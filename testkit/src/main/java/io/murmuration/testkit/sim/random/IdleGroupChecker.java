@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.testkit.sim.check.ManagedChecker;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -24,6 +25,7 @@ final class IdleGroupChecker {
     private static final double LONG_CHANCE = 0.2;
 
     private final Simulation simulation;
+    private final SimEngine engine;
     private final List<SimNode> members;
     private final ManagedChecker checker;
     private final long timeout;
@@ -33,6 +35,7 @@ final class IdleGroupChecker {
     /** @param members the healthy members, which have the same group id */
     IdleGroupChecker(Simulation simulation, RunningGroup group, List<SimNode> members) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.members = members;
         this.checker = group.checker().managed();
         this.timeout = group.group().electionTimeout().toNanos();
@@ -42,7 +45,7 @@ final class IdleGroupChecker {
 
     void demand() {
         drain();
-        watch(simulation.idling().chance(LONG_CHANCE) ? LONG_WATCH : SHORT_WATCH);
+        watch(engine.random("idling").chance(LONG_CHANCE) ? LONG_WATCH : SHORT_WATCH);
         long target = elapsed();
         // A new leader's clock may be behind, in which case the elapsed time waits for it.
         await(
@@ -78,16 +81,15 @@ final class IdleGroupChecker {
     }
 
     private void watch(long nanos) {
-        long idleSince = simulation.now();
+        long idleSince = engine.now();
         long entries = 0;
-        for (long end = simulation.now() + nanos; simulation.now() < end; ) {
+        for (long end = engine.now() + nanos; engine.now() < end; ) {
             boolean timers = checker.nextDue(any()) != Long.MAX_VALUE;
             if (timers || checker.undelivered(any(), Long.MAX_VALUE, effect -> false) > 0) {
-                idleSince = simulation.now();
+                idleSince = engine.now();
             }
             // Surplus ticks may still be on their way.
-            if (simulation.now() - idleSince
-                    < 2 * timeout + 4 * simulation.disks().syncDelay()) {
+            if (engine.now() - idleSince < 2 * timeout + 4 * engine.disks().syncDelay()) {
                 entries = checker.leaderEntries(any());
             } else if (checker.leaderEntries(any()) > entries) {
                 throw Invariant.IDLE_LOG.violatedBy("The leader appends entries without any timer or effect.");
@@ -95,7 +97,7 @@ final class IdleGroupChecker {
             if (timers) {
                 requireNoGap();
             }
-            simulation.runUntil(simulation.now() + step);
+            engine.runFor(step);
         }
     }
 
@@ -137,13 +139,13 @@ final class IdleGroupChecker {
     }
 
     private void await(BooleanSupplier holds, Invariant invariant, Supplier<String> otherwise) {
-        long end = simulation.now() + Simulation.RECOVERY * timeout;
+        long end = engine.now() + Simulation.RECOVERY * timeout;
         while (!holds.getAsBoolean()) {
-            if (simulation.now() >= end) {
+            if (engine.now() >= end) {
                 throw invariant.violatedBy(
                         "After " + Simulation.RECOVERY + " election timeouts without faults, " + otherwise.get() + ".");
             }
-            simulation.runUntil(simulation.now() + step);
+            engine.runFor(step);
         }
     }
 }

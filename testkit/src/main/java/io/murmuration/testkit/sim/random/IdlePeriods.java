@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.SimRandom;
 
 /**
@@ -11,6 +12,7 @@ final class IdlePeriods {
     private static final int MORE_TIMEOUTS = 8;
 
     private final Simulation simulation;
+    private final SimEngine engine;
     private final FaultInjector injector;
     private final GroupRestarts restarts;
     private final long every;
@@ -23,6 +25,7 @@ final class IdlePeriods {
     IdlePeriods(
             Simulation simulation, FaultInjector injector, GroupProfile profile, SimRandom stopping, SimRandom random) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.injector = injector;
         this.restarts = new GroupRestarts(simulation, profile, stopping);
         this.every = profile.idleInterval;
@@ -57,7 +60,7 @@ final class IdlePeriods {
     void quiesced() {
         if (idle && !injected) {
             injected = true;
-            simulation.later(random.around(2 * timeout), "", () -> {
+            engine.later(random.around(2 * timeout), "", () -> {
                 if (idle) {
                     inject();
                 }
@@ -79,12 +82,12 @@ final class IdlePeriods {
     }
 
     private void next() {
-        simulation.later(random.around(every * timeout), "", () -> {
+        engine.later(random.around(every * timeout), "", () -> {
             if (!calm) {
                 idle = true;
                 injected = false;
-                simulation.trace("idle period begins");
-                simulation.later(LEAST_TIMEOUTS * timeout + random.around(MORE_TIMEOUTS * timeout), "", this::end);
+                engine.trace("idle period begins");
+                engine.later(LEAST_TIMEOUTS * timeout + random.around(MORE_TIMEOUTS * timeout), "", this::end);
             }
         });
     }
@@ -92,7 +95,7 @@ final class IdlePeriods {
     private void end() {
         if (!calm) {
             idle = false;
-            simulation.trace("idle period ends");
+            engine.trace("idle period ends");
             next();
         }
     }

@@ -97,7 +97,7 @@ final class LostMajorityIncident extends SuccessorIncident {
         RestorePoint point = disk.recover(
                 random,
                 advance(disk.journal.last().index(), disk.journal.ballot().term()));
-        simulation.trace(survivor.name() + " is recovered up to " + disk.journal.last() + ": " + point);
+        engine.trace(survivor.name() + " is recovered up to " + disk.journal.last() + ": " + point);
         Machine<?> replayed = replay(disk.reader.blueprint(group.machine(survivor)), disk.snapshot, disk.journal);
         checker.expect(point, survivor.detached(replayed.state()), replayed.time(), replayed.managed());
         checker.wiped(survivor);

@@ -38,7 +38,7 @@ final class MistakeIncident extends OperatorIncident {
         work();
         voters.stream().filter(node -> random.chance(OFTEN + 0.2)).forEach(this::stop);
         stop(restored);
-        simulation.trace(restored.name() + " is restored");
+        engine.trace(restored.name() + " is restored");
         restored.disk().restore(copy);
         checker.wiped(restored);
         start(restored);
@@ -62,7 +62,7 @@ final class MistakeIncident extends OperatorIncident {
     private void keepHistoryOf(SimNode chosen) {
         boolean oneByOne = random.nextBoolean();
         String token = Objects.requireNonNull(chosen.halted()).token();
-        simulation.trace("the history of " + chosen.name() + " is kept");
+        engine.trace("the history of " + chosen.name() + " is kept");
         stop(chosen);
         chosen.configure(new SimNode.Startup(chosen.startup().initialMembers(), false, token));
         start(chosen);
@@ -95,7 +95,7 @@ final class MistakeIncident extends OperatorIncident {
         List<SimNode> others = voters.subList(wiped.size(), voters.size());
         others.forEach(this::stop);
         wiped.forEach(this::stop);
-        simulation.runUntil(simulation.now() + 4 * timeout);
+        engine.runFor(4 * timeout);
         wiped.forEach(node -> wipe(node, names(wiped), true));
         work();
         work();
@@ -127,7 +127,7 @@ final class MistakeIncident extends OperatorIncident {
         begin("the group is deleted", checker);
         voters.subList(0, random.nextInt(minorityOf(voters) + 1)).forEach(this::stop);
         order(new AdminRequest.DeleteGroup());
-        simulation.runUntil(simulation.now() + random.around(20 * simulation.profile().hop));
+        engine.runFor(random.around(20 * simulation.profile().hop));
         voters.stream().filter(node -> random.chance(2 * CRASH)).forEach(this::stop);
         work();
         settle();

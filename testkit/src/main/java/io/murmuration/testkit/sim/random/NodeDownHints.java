@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -21,6 +22,7 @@ public final class NodeDownHints {
     private static final int REPETITIONS = 12;
 
     private final Simulation simulation;
+    private final SimEngine engine;
     private final SimRandom random;
     private final long timeout;
     private final boolean enabled;
@@ -34,6 +36,7 @@ public final class NodeDownHints {
 
     NodeDownHints(Simulation simulation, Set<Fault> allowed, SimRandom random) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.random = random;
         this.timeout = simulation.profile().timeout;
         this.enabled = !random.chance(NEVER) && allowed.contains(Fault.HINT);
@@ -76,7 +79,7 @@ public final class NodeDownHints {
     }
 
     private void sendRepeatedly(SimNode node, long process, SimNode other, long wait, int times) {
-        simulation.later(other, ActorKind.CALLER, wait, " receives a hint that " + node.name() + " is gone", () -> {
+        engine.later(other, ActorKind.CALLER, wait, " receives a hint that " + node.name() + " is gone", () -> {
             boolean gone = !node.up() && node.host().process() == process;
             if (gone) {
                 send(other, node.name());
@@ -88,13 +91,13 @@ public final class NodeDownHints {
     }
 
     private void next() {
-        simulation.later(random.around(falseEvery), "", () -> {
+        engine.later(random.around(falseEvery), "", () -> {
             if (!calm) {
                 SimNode node = random.pick(simulation.nodes());
                 SimNode other = random.pick(simulation.nodes());
                 if (node != other && node.up() && other.up()) {
                     count++;
-                    simulation.trace(other.name() + " receives a false hint that " + node.name() + " is gone");
+                    engine.trace(other.name() + " receives a false hint that " + node.name() + " is gone");
                     send(other, node.name());
                 }
                 next();

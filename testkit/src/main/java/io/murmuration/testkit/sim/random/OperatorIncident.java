@@ -6,6 +6,7 @@ import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
@@ -33,6 +34,7 @@ abstract class OperatorIncident {
     private static final int WAIT_TIMEOUTS = 60;
 
     final Simulation simulation;
+    final SimEngine engine;
     final RunningGroup group;
     final SimRandom random;
     final long timeout;
@@ -40,6 +42,7 @@ abstract class OperatorIncident {
 
     OperatorIncident(Simulation simulation, SimRandom random, List<SimNode> voters) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.group = simulation.groups().get(0);
         this.random = random;
         this.timeout = simulation.profile().timeout;
@@ -78,10 +81,10 @@ abstract class OperatorIncident {
     }
 
     void begin(String what, SimObserver checker) {
-        simulation.trace("incident: " + what);
+        engine.trace("incident: " + what);
         group.checkBy(checker);
         simulation.nodes().stream().filter(node -> !voters.contains(node)).forEach(this::stop);
-        simulation.network().disturb();
+        engine.network().disturb();
     }
 
     // ---- steps
@@ -93,7 +96,7 @@ abstract class OperatorIncident {
             if (node.up() && node.serves()) {
                 group.clients().lastCommands(List.of(node));
             }
-            simulation.runUntil(simulation.now() + random.around(timeout));
+            engine.runFor(random.around(timeout));
             if (node.up() && random.chance(CRASH)) {
                 stop(node);
                 start(node);
@@ -102,9 +105,9 @@ abstract class OperatorIncident {
     }
 
     void settle() {
-        simulation.network().calm();
+        engine.network().calm();
         voters.forEach(this::start);
-        simulation.runUntil(Math.max(simulation.now(), simulation.settled()) + 2 * timeout);
+        engine.runUntil(Math.max(engine.now(), engine.settled()) + 2 * timeout);
     }
 
     void restartAll() {
@@ -114,21 +117,21 @@ abstract class OperatorIncident {
 
     void stop(SimNode node) {
         if (node.up()) {
-            simulation.trace(node.name() + " is killed");
+            engine.trace(node.name() + " is killed");
             node.host().crash((int) random.between(0, node.host().unsynced()));
         }
     }
 
     void start(SimNode node) {
         if (!node.up()) {
-            simulation.trace(node.name() + " starts");
+            engine.trace(node.name() + " starts");
             node.host().start();
         }
     }
 
     void wipe(SimNode node, List<String> initialMembers, boolean mayBootstrap) {
         stop(node);
-        simulation.trace("the disk of " + node.name() + " is wiped");
+        engine.trace("the disk of " + node.name() + " is wiped");
         node.host().wipe();
         node.configure(new SimNode.Startup(initialMembers, mayBootstrap, ""));
         start(node);
@@ -157,7 +160,7 @@ abstract class OperatorIncident {
     void await(BooleanSupplier holds, String otherwise) {
         if (!holdsWithin(holds, WAIT_TIMEOUTS)) {
             throw Invariant.INCIDENT_FOUND.violatedBy(voters.stream()
-                    .map(node -> System.lineSeparator() + "  " + EventFormatter.of(node, simulation.now()))
+                    .map(node -> System.lineSeparator() + "  " + EventFormatter.of(node, engine.now()))
                     .collect(Collectors.joining("", otherwise, "")));
         }
     }
@@ -166,7 +169,7 @@ abstract class OperatorIncident {
         for (int waited = 0; waited < timeouts && !holds.getAsBoolean(); waited++) {
             // A group with a periodic timer is never at rest otherwise.
             simulation.holdAppends(waited >= timeouts / 4);
-            simulation.runUntil(simulation.now() + timeout);
+            engine.runFor(timeout);
         }
         simulation.holdAppends(false);
         return holds.getAsBoolean();

@@ -11,6 +11,8 @@ import io.murmuration.core.apply.SentCommands;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.engine.ViolationReports.InvalidHandler;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
@@ -42,6 +44,7 @@ final class OutsideWorld {
     private static final List<Integer> CONCURRENCIES = List.of(2, 8, 256);
 
     private final Simulation simulation;
+    private final SimEngine engine;
     private final Map<Class<?>, EffectHandler<?>> handlers;
     private final SimRandom random;
     private final long timeout;
@@ -60,6 +63,7 @@ final class OutsideWorld {
 
     OutsideWorld(Simulation simulation, Map<Class<?>, EffectHandler<?>> handlers, SimRandom random) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.handlers = handlers;
         this.random = random;
         this.timeout = simulation.profile().timeout;
@@ -102,7 +106,7 @@ final class OutsideWorld {
 
     private void execute(SimNode node, Runnable job) {
         long wait = random.around(!calm && random.chance(failure) ? timeout : 50 * FaultProfile.MICRO);
-        simulation.later(node, ActorKind.MACHINE, wait, " runs a handler", () -> {
+        engine.later(node, ActorKind.MACHINE, wait, " runs a handler", () -> {
             job.run();
             if (rethrow != null) {
                 rethrow.run();
@@ -113,7 +117,7 @@ final class OutsideWorld {
     private CompletionStage<?> attempt(SimNode node, Object effect, Delivery delivery) {
         CompletableFuture<@Nullable Object> stage = new CompletableFuture<>();
         try {
-            simulation.trace(node.label() + " delivers " + effect + " of index " + delivery.index());
+            engine.trace(node.label() + " delivers " + effect + " of index " + delivery.index());
             node.environment().observer().delivers(node, effect, delivery);
             if (fails()) {
                 lose(node, stage);
@@ -164,7 +168,7 @@ final class OutsideWorld {
 
     private void answer(SimNode node, String what, Runnable complete) {
         long wait = random.around(fails() ? timeout : 2 * simulation.profile().hop);
-        simulation.later(node, ActorKind.MACHINE, wait, what, complete);
+        engine.later(node, ActorKind.MACHINE, wait, what, complete);
     }
 
     /** @throws CompletionException if the application's handler fails */
@@ -205,14 +209,5 @@ final class OutsideWorld {
                 .filter(each -> each.getKey().isAssignableFrom(effects))
                 .map(each -> (EffectHandler<Object>) each.getValue())
                 .findFirst();
-    }
-
-    /** A mistake in the test, which is no violation. */
-    static final class InvalidHandler extends IllegalArgumentException {
-        private static final long serialVersionUID = 1L;
-
-        InvalidHandler(String message) {
-            super(message);
-        }
     }
 }

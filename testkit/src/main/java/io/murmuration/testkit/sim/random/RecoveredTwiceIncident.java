@@ -42,11 +42,11 @@ final class RecoveredTwiceIncident extends OperatorIncident implements SimObserv
         voters.stream().skip(2).forEach(node -> wipe(node, names(voters), false));
         boolean grown = random.nextBoolean();
         if (grown) {
-            simulation.network().calm();
+            engine.network().calm();
             start(first);
             AdminRequest add = new AdminRequest.AddMembers(List.of(voters.get(2).name()));
             await(() -> isGrown(add), "the first recovery does not grow");
-            simulation.network().disturb();
+            engine.network().disturb();
         }
         voters.forEach(this::start);
         work();
@@ -91,7 +91,7 @@ final class RecoveredTwiceIncident extends OperatorIncident implements SimObserv
     }
 
     private void requireReported(SimNode other) {
-        simulation.runUntil(simulation.now() + LONG * timeout);
+        engine.runFor(LONG * timeout);
         await(
                 () -> kept.serves()
                         && kept.notices().otherGroups().stream()

@@ -10,6 +10,8 @@ import io.murmuration.core.model.Members;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.check.SameOnAllReplicas;
+import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.engine.ViolationReports;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
@@ -35,6 +37,7 @@ final class RecoveryChecker {
     private static final int PREFERENCE_TIMEOUTS = 25;
 
     private final Simulation simulation;
+    private final SimEngine engine;
     private final RunningGroup group;
     private final long timeout;
     /** How long the faults lasted, in nanoseconds. */
@@ -42,6 +45,7 @@ final class RecoveryChecker {
 
     private RecoveryChecker(Simulation simulation, RunningGroup group, long faults) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.group = group;
         this.timeout = group.group().electionTimeout().toNanos();
         this.faults = faults;
@@ -49,9 +53,10 @@ final class RecoveryChecker {
 
     /** Ends the faults and checks that each group recovers. */
     static void demand(Simulation simulation) {
-        long faults = simulation.now();
+        SimEngine engine = simulation.engine();
+        long faults = engine.now();
         simulation.calm();
-        simulation.runUntil(Math.max(simulation.now(), simulation.settled()));
+        engine.runUntil(Math.max(engine.now(), engine.settled()));
         for (RunningGroup group : simulation.groups()) {
             try {
                 new RecoveryChecker(simulation, group, faults).demand();
@@ -116,7 +121,7 @@ final class RecoveryChecker {
         if (simulation.profile().has(Fault.PRIORITIES)) {
             long waitMax = PREFERENCE_TIMEOUTS * timeout + 2 * faults;
             for (long waited = 0; waited < waitMax && !preferredLeads(); waited += timeout) {
-                simulation.runUntil(simulation.now() + timeout);
+                engine.runFor(timeout);
             }
             require(preferredLeads(), "no voter with the highest priority is leader after " + waitMax / timeout + " T");
         }
@@ -132,7 +137,7 @@ final class RecoveryChecker {
             if (waited == SimTableDisk.RELEASE_TIMEOUTS) {
                 throw Invariant.TABLE_BOUNDED.violatedBy(node.name() + " keeps " + leak + ".");
             }
-            simulation.runUntil(simulation.now() + timeout);
+            engine.runFor(timeout);
         }
     }
 
@@ -168,7 +173,7 @@ final class RecoveryChecker {
         boolean waited = false;
         for (int tries = 1; comparisons != null; tries++) {
             // A gateway learns the group's id shortly after its replica has started.
-            simulation.runUntil(simulation.now() + timeout);
+            engine.runFor(timeout);
             List<SimNode> members = awaitHealthy();
             List<HashCollector.Result> results = new ArrayList<>();
             comparisons.start(members.get(members.size() - 1), (Simulation.RECOVERY - 2) * timeout, results::add);
@@ -212,7 +217,8 @@ final class RecoveryChecker {
 
     private boolean sessionsEnd() {
         return simulation.profile().has(Fault.FEW_SESSIONS)
-                || simulation.limits().machine().sessions().idle().compareTo(Sessions.Bounds.DEFAULT.idle()) < 0;
+                || simulation.profile().limits.machine().sessions().idle().compareTo(Sessions.Bounds.DEFAULT.idle())
+                        < 0;
     }
 
     /**
@@ -221,7 +227,7 @@ final class RecoveryChecker {
      */
     private void replaceLost() {
         group.nodes().stream().filter(SimNode::lost).forEach(this::replaceDisk);
-        simulation.runUntil(simulation.now() + 2 * timeout);
+        engine.runFor(2 * timeout);
         for (SimNode node : group.nodes()) {
             for (int tries = 1; lost(node); tries++) {
                 boolean votes =
@@ -235,7 +241,7 @@ final class RecoveryChecker {
                 require(
                         ended.status == SimCall.Status.OK || tries < TRIES_MAX,
                         ended + " ended " + ended.status + " (" + ended.answer + ") although all faults have ended");
-                simulation.runUntil(simulation.now() + 2 * timeout);
+                engine.runFor(2 * timeout);
             }
         }
         await(() -> members().outgoing().isEmpty(), "a membership change is not finished");
@@ -334,7 +340,7 @@ final class RecoveryChecker {
     /** Runs until the condition holds, for at most {@link Simulation#RECOVERY} election timeouts. */
     private void await(BooleanSupplier holds, String otherwise) {
         for (int waited = 0; waited < 2 * Simulation.RECOVERY && !holds.getAsBoolean(); waited++) {
-            simulation.runUntil(simulation.now() + timeout / 2);
+            engine.runFor(timeout / 2);
         }
         require(
                 holds.getAsBoolean(),
@@ -350,7 +356,7 @@ final class RecoveryChecker {
     private Violation violated(String what) {
         StringBuilder nodes = new StringBuilder(what);
         for (SimNode node : group.nodes()) {
-            nodes.append(System.lineSeparator()).append("  ").append(EventFormatter.of(node, simulation.now()));
+            nodes.append(System.lineSeparator()).append("  ").append(EventFormatter.of(node, engine.now()));
         }
         return Invariant.LIVENESS.violatedBy(nodes.toString());
     }

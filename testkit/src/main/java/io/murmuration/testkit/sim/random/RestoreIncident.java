@@ -57,11 +57,11 @@ final class RestoreIncident extends SuccessorIncident {
         }
         restore(last, snapshot);
         if (members.size() > 1 && random.chance(MISTAKE)) {
-            simulation.trace("the snapshot of " + last.name() + " is unreadable");
+            engine.trace("the snapshot of " + last.name() + " is unreadable");
             damage(last);
         }
         if (minorityOf(members) > 0 && random.chance(MISTAKE)) {
-            simulation.runUntil(simulation.now() + random.around(2 * timeout));
+            engine.runFor(random.around(2 * timeout));
             // The first member bootstraps, so its second restore is the more dangerous one.
             restore(random.nextBoolean() ? group.node(point.nodes().get(0)) : random.pick(members), snapshot);
         }
@@ -89,7 +89,7 @@ final class RestoreIncident extends SuccessorIncident {
                     return source.disk().newestSnapshot() != null;
                 },
                 source.name() + " takes no snapshot for the backup");
-        simulation.network().disturb();
+        engine.network().disturb();
         return new SimSnapshotReader(source, original, Members.NONE)
                 .exported(Objects.requireNonNull(source.disk().newestSnapshot()));
     }
@@ -120,7 +120,7 @@ final class RestoreIncident extends SuccessorIncident {
 
     private void restore(SimNode node, SuccessorSnapshot snapshot) {
         stop(node);
-        simulation.trace("a backup is restored on " + node.name() + ": " + snapshot.start());
+        engine.trace("a backup is restored on " + node.name() + ": " + snapshot.start());
         write(node, SuccessorRecords.restored(snapshot.start(), new Peer(node.name(), random.uuid())), snapshot);
         node.configure(new SimNode.Startup(names(voters), random.nextBoolean(), ""));
         start(node);

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -21,6 +22,7 @@ final class RollingUpgrades {
     private static final int RESTART_TIMEOUTS = 3;
 
     private final Simulation simulation;
+    private final SimEngine engine;
     private final SimRandom random;
     private final boolean active;
     /** By node: the level of its current process, and the process instance that picked it. */
@@ -40,6 +42,7 @@ final class RollingUpgrades {
         this.releases = new int[nodes];
         this.lastRelease = group.releases().size() - 1;
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.random = random;
         this.active = simulation.profile().has(Fault.UPGRADE);
         this.mixesLevels = active && !group.needsLatestLevel();
@@ -98,7 +101,7 @@ final class RollingUpgrades {
 
     private void restartLater() {
         long timeout = simulation.profile().timeout;
-        simulation.later(random.around(RESTART_TIMEOUTS * timeout), "", () -> {
+        engine.later(random.around(RESTART_TIMEOUTS * timeout), "", () -> {
             if (!calm) {
                 simulation.kill(
                         random.pick(simulation.nodes()),

@@ -1,6 +1,5 @@
 package io.murmuration.testkit.sim.random;
 
-import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.election.ElectionSettings;
@@ -10,35 +9,24 @@ import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.check.InvariantChecker;
 import io.murmuration.testkit.sim.check.LeadershipChecker;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
+import io.murmuration.testkit.sim.engine.EngineGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.Environment;
 import io.murmuration.testkit.sim.node.FaultProfile;
-import io.murmuration.testkit.sim.node.NodeLimits;
 import io.murmuration.testkit.sim.node.SimGroup;
-import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimObserver;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.TableProfile;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds one group of a simulation run: its replicas, clients, operators and checkers. It delegates its replicas'
- * requests to the {@link Simulation}, which all groups share. Not thread-safe.
- */
-public final class RunningGroup implements Environment, LeadershipChecker.Subject {
+/** One independent group of a run, with its clients, operators and checkers. Not thread-safe. */
+public final class RunningGroup extends EngineGroup implements LeadershipChecker.Subject {
     private final Simulation simulation;
-    private final int place;
-    private final SimGroup group;
-    private final List<SimNode> nodes = new ArrayList<>();
     private final SimClients clients;
     private final SimOperators operators;
     private final LeadershipChecker leadership;
     private final InvariantChecker invariants;
-    private SimObserver observer;
     private @Nullable StateComparisons comparisons;
 
     /**
@@ -46,36 +34,22 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
      *
      * @param place the group's index in the run
      */
-    RunningGroup(
-            Simulation simulation,
-            int place,
-            SimGroup group,
-            Crowd load,
-            SimApplication application,
-            SimRandom clientRandom,
-            SimRandom operatorRandom) {
+    RunningGroup(Simulation simulation, int place, SimGroup group, Crowd load, SimApplication application) {
+        super(simulation.engine(), place, group, simulation.profile().crashBetweenEffects);
         this.simulation = simulation;
-        this.place = place;
-        this.group = group;
-        this.clients = new SimClients(this, load.callers(), load.times(), application, clientRandom);
-        this.operators = new SimOperators(this, simulation.profile(), operatorRandom);
+        this.clients =
+                new SimClients(this, load.callers(), load.times(), application, engine.random("callers " + place));
+        this.operators = new SimOperators(this, simulation.profile(), engine.random("operators " + place));
         this.leadership = new LeadershipChecker(
-                this, simulation.several() ? null : simulation.leadership().alone, simulation.stalled());
+                this, simulation.several() ? null : simulation.leadership().alone, engine.stalled());
         QuiescenceChecker quiescence =
-                new QuiescenceChecker(simulation.profile(), group.names().size());
+                new QuiescenceChecker(simulation.profile(), group().names().size());
         this.invariants =
                 new InvariantChecker(group, quiescence, clients, operators::ended, leadership, simulation.tally());
-        this.observer = invariants;
     }
 
     /** The requested number of clients, and the multiplier for runs with a heavy load. */
     record Crowd(int callers, int times) {}
-
-    void addReplica(SimHost host, SimRandom random) {
-        SimNode node = new SimNode(host, place, this, group, random);
-        nodes.add(node);
-        host.add(node);
-    }
 
     void begin() {
         clients.begin();
@@ -105,63 +79,15 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     // ---- for the replicas
 
     @Override
-    public long now() {
-        return simulation.now();
-    }
-
-    @Override
     public void post(SimNode node, ActorKind from, ActorKind to, Object message) {
-        simulation.post(node, from, to, message);
+        if (!simulation.holdsBack(node, message)) {
+            super.post(node, from, to, message);
+        }
     }
 
     @Override
-    public void postLater(SimNode node, ActorKind to, long nanos, Object message) {
-        simulation.postLater(node, to, nanos, message);
-    }
-
-    @Override
-    public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
-        simulation.transmit(node, from, other, to, message);
-    }
-
-    @Override
-    public void wake(SimNode node, ActorKind actor, long localNanos) {
-        simulation.wake(node, actor, localNanos);
-    }
-
-    @Override
-    public void sync(SimNode node) {
-        simulation.sync(node);
-    }
-
-    @Override
-    public void recover(SimNode node) {
-        simulation.recover(node);
-    }
-
-    @Override
-    public void restartLater(SimNode node) {
-        simulation.restartLater(node);
-    }
-
-    @Override
-    public long memoryBytesMax() {
-        return simulation.profile().memoryBytesMax();
-    }
-
-    @Override
-    public void beforeEffect(SimNode node) {
-        simulation.beforeEffect(node);
-    }
-
-    @Override
-    public void aside(SimNode node, String what, Runnable end) {
-        simulation.aside(node, what, end);
-    }
-
-    @Override
-    public NodeLimits limits() {
-        return simulation.limits();
+    protected SimNode strayReceiver(SimNode receiver) {
+        return simulation.strayReceiver(receiver);
     }
 
     @Override
@@ -194,7 +120,8 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
         Machine<?> machine = node.machine();
         boolean withoutDryRuns = machine != null && machine.members().featureLevel() < FeatureLevel.MANAGED_STATE;
         return simulation.upgrades().isOutdated(node)
-                || (group.rejectsOnException() && (withoutDryRuns || observer.hasForked()));
+                || (group().rejectsOnException()
+                        && (withoutDryRuns || observer().hasForked()));
     }
 
     @Override
@@ -214,33 +141,22 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
 
     @Override
     public List<String> contacts() {
-        return group.names();
+        return group().names();
     }
 
     /** Another node in each second, whether it is a member or not. */
     @Override
     public @Nullable List<String> suggested() {
         return simulation.profile().has(Fault.PLACED)
-                ? List.of(group.names()
+                ? List.of(group().names()
                         .get(Math.floorMod(
-                                now() / FaultProfile.SECOND, group.names().size())))
+                                now() / FaultProfile.SECOND, group().names().size())))
                 : null;
     }
 
     @Override
-    public SimObserver observer() {
-        return observer;
-    }
-
-    /** Returns the checker that applies until an operator incident begins. */
-    @Override
     public InvariantChecker checker() {
         return invariants;
-    }
-
-    /** An incident breaks Raft's assumptions, so other checks apply from now on. */
-    void checkBy(SimObserver checker) {
-        observer = checker;
     }
 
     @Override
@@ -252,12 +168,12 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
 
     @Override
     public void later(long nanos, String what, Runnable act) {
-        simulation.later(nanos, what, act);
+        engine.later(nanos, what, act);
     }
 
     /** Whether commands must wait for the latest level. Until then, a fold that throws would stop the group. */
     boolean awaitsDryRuns() {
-        return group.needsLatestLevel() && !invariants.managed().isActive();
+        return group().needsLatestLevel() && !invariants.managed().isActive();
     }
 
     /** Whether an idle period is in progress. */
@@ -266,24 +182,10 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
     }
 
     void trace(String what) {
-        simulation.trace(simulation.several() ? "group " + group.name() + ": " + what : what);
+        engine.trace(simulation.several() ? "group " + group().name() + ": " + what : what);
     }
 
     // ---- accessors
-
-    @Override
-    public SimGroup group() {
-        return group;
-    }
-
-    @Override
-    public List<SimNode> nodes() {
-        return nodes;
-    }
-
-    SimNode node(String name) {
-        return nodes.get(group.names().indexOf(name));
-    }
 
     public SimClients clients() {
         return clients;
@@ -300,6 +202,6 @@ public final class RunningGroup implements Environment, LeadershipChecker.Subjec
 
     @Override
     public long syncDelay() {
-        return simulation.disks().syncDelay();
+        return engine.disks().syncDelay();
     }
 }

@@ -1,6 +1,8 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.engine.DiskLatency;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -27,6 +29,7 @@ final class StallInjector {
     private static final long SHUTDOWN_WAIT_MAX = 3 * FaultProfile.SECOND;
 
     private final Simulation simulation;
+    private final SimEngine engine;
     private final LeadershipProfile profile;
     private final StalledActors stalled;
     private final DiskLatency disks;
@@ -46,6 +49,7 @@ final class StallInjector {
             DiskLatency disks,
             SimRandom random) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.profile = profile;
         this.stalled = stalled;
         this.disks = disks;
@@ -69,7 +73,7 @@ final class StallInjector {
      * Reads often from every node that considers itself leader, because a lease that is too long is wrong only briefly.
      */
     private void readNext() {
-        simulation.later(random.around(timeout / READS), "", () -> {
+        engine.later(random.around(timeout / READS), "", () -> {
             if (!calm) {
                 if (!simulation.idlePeriods().now()) {
                     simulation.replicas().stream()
@@ -89,7 +93,7 @@ final class StallInjector {
     void calm() {
         calm = true;
         for (SimNode node : simulation.replicas()) {
-            if (stalled.forEver(node, simulation.now()) || node.leaving()) {
+            if (stalled.forEver(node, engine.now()) || node.leaving()) {
                 simulation.kill(node, "its operator restarts it", FaultProfile.MILLI);
             }
         }
@@ -100,7 +104,7 @@ final class StallInjector {
     }
 
     private void next() {
-        simulation.later(random.around(profile.interval), "", () -> {
+        engine.later(random.around(profile.interval), "", () -> {
             if (!calm) {
                 if (!simulation.idlePeriods().now()) {
                     inject(random.pick(events), victim());
@@ -129,21 +133,21 @@ final class StallInjector {
         long lasting = timeout / 2 + Math.min(random.around(6 * timeout), LASTING_MAX * timeout);
         boolean permanent = random.chance(0.3);
         boolean anyway = random.chance(0.2);
-        boolean others = simulation.replicas().stream().anyMatch(other -> stalled.any(other, simulation.now()));
+        boolean others = simulation.replicas().stream().anyMatch(other -> stalled.any(other, engine.now()));
         if (!node.up() || (profile.alone != null && others && !anyway)) {
             return;
         }
         count++;
-        long end = permanent ? StalledActors.FOR_EVER : simulation.now() + lasting;
+        long end = permanent ? StalledActors.FOR_EVER : engine.now() + lasting;
         switch (fault) {
             case STALLED_DISK -> stall(node, ActorKind.STORE, end);
             case HUNG_FOLD -> stall(node, ActorKind.MACHINE, end);
             case HUNG_LOG -> stall(node, ActorKind.LOG, end);
             case STEADY_DISK -> {
-                simulation.trace("the disk of " + node.name() + " is slow for " + lasting / FaultProfile.MILLI + " ms");
-                disks.slow(node, simulation.now() + lasting);
+                engine.trace("the disk of " + node.name() + " is slow for " + lasting / FaultProfile.MILLI + " ms");
+                disks.slow(node, engine.now() + lasting);
             }
-            case GREY_PATH -> grey(node, simulation.now() + lasting);
+            case GREY_PATH -> grey(node, engine.now() + lasting);
             case RETIREMENT -> retire(node);
             default -> throw new AssertionError(fault + " is not an event.");
         }
@@ -152,29 +156,29 @@ final class StallInjector {
     private void stall(SimNode node, ActorKind actor, long end) {
         String lasting = end == StalledActors.FOR_EVER
                 ? "permanently"
-                : "for " + (end - simulation.now()) / FaultProfile.MILLI + " ms";
-        simulation.trace("the " + actor.word() + " of " + node.name() + " stalls " + lasting);
-        stalled.begin(node, actor, simulation.now(), end);
+                : "for " + (end - engine.now()) / FaultProfile.MILLI + " ms";
+        engine.trace("the " + actor.word() + " of " + node.name() + " stalls " + lasting);
+        stalled.begin(node, actor, engine.now(), end);
     }
 
     /** Drops replication traffic from a node, to it, or both. Heartbeats still arrive. */
     private void grey(SimNode node, long until) {
         boolean out = random.nextBoolean();
         boolean in = !out || random.nextBoolean();
-        simulation.trace("replication traffic is dropped " + (out ? in ? "from and to " : "from " : "to ") + node.name()
-                + " for " + (until - simulation.now()) / FaultProfile.MILLI + " ms");
+        engine.trace("replication traffic is dropped " + (out ? in ? "from and to " : "from " : "to ") + node.name()
+                + " for " + (until - engine.now()) / FaultProfile.MILLI + " ms");
         for (SimNode other : simulation.nodes()) {
             if (other != node && out) {
-                simulation.network().grey(node.number(), other.number(), until);
+                engine.network().grey(node.number(), other.number(), until);
             }
             if (other != node && in) {
-                simulation.network().grey(other.number(), node.number(), until);
+                engine.network().grey(other.number(), node.number(), until);
             }
         }
     }
 
     private void retire(SimNode node) {
-        simulation.trace(node.name() + " shuts down gracefully");
+        engine.trace(node.name() + " shuts down gracefully");
         List<SimNode> all = node.host().nodes();
         awaited.removeAll(all);
         for (SimNode each : all) {
@@ -185,7 +189,7 @@ final class StallInjector {
         }
         if (all.stream().anyMatch(awaited::contains)) {
             long waitMax = Math.min(2 * timeout, SHUTDOWN_WAIT_MAX);
-            simulation.later(
+            engine.later(
                     node,
                     ActorKind.CALLER,
                     waitMax,

@@ -84,7 +84,7 @@ abstract class SuccessorIncident extends OperatorIncident {
             empty(node);
         }
         if (random.nextBoolean()) {
-            simulation.network().disturb();
+            engine.network().disturb();
             order(adminRequest);
             work();
             settle();

@@ -1,5 +1,5 @@
 /**
- * Seeded simulation runs: the event loop, the workload and the injected faults.
+ * Seeded runs of independent groups: their callers, faults and operator incidents.
  *
  * <p>Internal: these types may change in any build.
  */

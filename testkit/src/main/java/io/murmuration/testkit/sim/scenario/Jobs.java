@@ -108,7 +108,7 @@ public final class Jobs {
     public record Mail(String key, int value) {}
 
     public Jobs(long seed) {
-        SimRandom random = new SimRandom(~seed + 11);
+        SimRandom random = SimRandom.named(seed, "jobs");
         emits = random.chance(0.85);
         rejects = random.chance(0.7);
         backlog = random.pick(List.of(10, 40, 1_000));

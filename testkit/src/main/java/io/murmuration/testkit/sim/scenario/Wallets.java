@@ -101,7 +101,7 @@ public final class Wallets implements Workload {
 
     /** Chooses the number of wallets and shards, the backlog's limit, and whether folds throw. */
     public Wallets(long seed, boolean sharded) {
-        SimRandom random = new SimRandom(~seed + 31);
+        SimRandom random = SimRandom.named(seed, "wallets");
         this.sharded = sharded;
         this.keys = KEYS.subList(0, random.chance(0.2) ? random.nextInt(2, 7) : KEYS.size());
         this.rejects = random.chance(0.6);

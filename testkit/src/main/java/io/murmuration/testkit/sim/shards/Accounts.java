@@ -55,7 +55,7 @@ public final class Accounts implements Workload {
 
     /** Chooses the number of shards, their replicas and the backlog's limit from the seed. */
     public Accounts(long seed) {
-        SimRandom random = new SimRandom(~seed + 20);
+        SimRandom random = SimRandom.named(seed, "accounts");
         this.shards = random.nextInt(2, 5);
         this.replicas = random.chance(0.1) ? 1 : 3;
         this.backlog = random.chance(0.3) ? SMALL_BACKLOG : 100_000;

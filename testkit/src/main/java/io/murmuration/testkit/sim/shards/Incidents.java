@@ -7,6 +7,7 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.sharding.ShardAdmin;
 import io.murmuration.sharding.placement.PlacementMap;
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimDisk;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -35,6 +36,7 @@ final class Incidents {
             List.of(Fault.LOST_MAJORITY, Fault.RESTORE_FROM_COPY, Fault.RESTORE_BACKUP);
 
     private final ServiceSimulation simulation;
+    private final SimEngine engine;
     private final Operator operator;
     private final SimRandom random;
     private final long timeout;
@@ -50,6 +52,7 @@ final class Incidents {
 
     Incidents(ServiceSimulation simulation, Operator operator, SimRandom random) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.operator = operator;
         this.random = random;
         this.timeout = simulation.timeout();
@@ -120,7 +123,7 @@ final class Incidents {
 
     private void after(long timeouts, Runnable step) {
         int began = era;
-        simulation.later(random.between(timeout / 10, timeouts * timeout), "", () -> {
+        engine.later(random.between(timeout / 10, timeouts * timeout), "", () -> {
             if (era == began) {
                 step.run();
             }
@@ -179,7 +182,7 @@ final class Incidents {
     private void shutDown(SimProcess process) {
         if (process.isUp()) {
             operator.note("shuts " + process.name() + " down");
-            var unused = process.stopService().thenRun(() -> simulation.later(0, "", () -> operator.restart(process)));
+            var unused = process.stopService().thenRun(() -> engine.later(0, "", () -> operator.restart(process)));
         }
     }
 
@@ -203,11 +206,11 @@ final class Incidents {
     private void startTwin() {
         SimProcess twin = simulation.twin();
         SimProcess first = simulation.process(twin.name());
-        if (!twin.isUp() && first.isUp() && first.since < simulation.now()) {
+        if (!twin.isUp() && first.isUp() && first.since < engine.now()) {
             operator.note("starts a second " + twin.name());
             twin.host.wipe();
             operator.start(twin);
-            watchTwin(first, simulation.now(), simulation.now() + random.between(10 * timeout, 70 * timeout));
+            watchTwin(first, engine.now(), engine.now() + random.between(10 * timeout, 70 * timeout));
         }
     }
 
@@ -223,10 +226,10 @@ final class Incidents {
                 throw Invariant.NAMESAKE_KEEPS_REPLICAS.violatedBy("A second " + node.label() + " was admitted.");
             }
         }
-        long seen = first.isUp() && simulation.now() - first.since > 3 * timeout ? simulation.now() : seenAt;
-        boolean away = simulation.now() - seen > 6 * timeout;
-        boolean unseen = first.since < twin.since || simulation.now() - twin.since > 2 * timeout;
-        if (away || simulation.now() > until || !twin.isUp() || (!unseen && !first.isUp())) {
+        long seen = first.isUp() && engine.now() - first.since > 3 * timeout ? engine.now() : seenAt;
+        boolean away = engine.now() - seen > 6 * timeout;
+        boolean unseen = first.since < twin.since || engine.now() - twin.since > 2 * timeout;
+        if (away || engine.now() > until || !twin.isUp() || (!unseen && !first.isUp())) {
             operator.note("stops the second " + twin.name());
             operator.stop(twin, "it was started by mistake");
         } else {
@@ -249,7 +252,7 @@ final class Incidents {
         long alone = random.between(timeout, 8 * timeout);
         operator.cutOff(List.of(survivor), alone);
         int began = era;
-        simulation.later(alone, "", () -> {
+        engine.later(alone, "", () -> {
             if (era == began && operator.holders(shard).contains(survivor)) {
                 recover(survivor, shard);
             }

@@ -11,6 +11,7 @@ import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.storage.SuccessorRecords;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -30,6 +31,7 @@ final class Operator {
     private static final long ADVANCE = 1_000_000_000;
 
     private final ServiceSimulation simulation;
+    private final SimEngine engine;
     private final SimRandom random;
     private final List<String> actions = new ArrayList<>();
 
@@ -38,13 +40,14 @@ final class Operator {
 
     Operator(ServiceSimulation simulation, SimRandom random) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.random = random;
     }
 
     /** Records an action for the trace and the report of a violation. */
     void note(String what) {
-        simulation.trace("operator: " + what);
-        actions.add(EventFormatter.seconds(simulation.now()) + " " + what);
+        engine.trace("operator: " + what);
+        actions.add(EventFormatter.seconds(engine.now()) + " " + what);
     }
 
     List<String> actions() {
@@ -54,19 +57,19 @@ final class Operator {
     // ---- processes and links
 
     void start(SimProcess process) {
-        if (!process.isUp() && simulation.now() >= process.downUntil) {
-            simulation.trace(process.name() + " starts");
+        if (!process.isUp() && engine.now() >= process.downUntil) {
+            engine.trace(process.name() + " starts");
             process.start();
         }
     }
 
     void startLater(SimProcess process, long nanos) {
-        simulation.later(Math.max(nanos, process.downUntil - simulation.now()), "", () -> start(process));
+        engine.later(Math.max(nanos, process.downUntil - engine.now()), "", () -> start(process));
     }
 
     void stop(SimProcess process, String why) {
         if (process.isUp()) {
-            simulation.trace(process.name() + " dies: " + why);
+            engine.trace(process.name() + " dies: " + why);
             process.crash((int) random.between(0, process.host.unsynced()));
             simulation.clients().died(process);
             simulation.waiters().died(process);
@@ -80,12 +83,12 @@ final class Operator {
     }
 
     void keepDown(SimProcess process, long nanos) {
-        process.downUntil = Math.max(process.downUntil, simulation.now() + nanos);
+        process.downUntil = Math.max(process.downUntil, engine.now() + nanos);
         restart(process);
     }
 
     void cutOff(List<SimProcess> side, long nanos) {
-        simulation.trace("cut off " + names(side) + " for " + nanos / FaultProfile.MILLI + " ms");
+        engine.trace("cut off " + names(side) + " for " + nanos / FaultProfile.MILLI + " ms");
         for (SimProcess one : side) {
             for (SimProcess other : simulation.nodes()) {
                 if (!side.contains(other)) {
@@ -103,9 +106,8 @@ final class Operator {
                 if (from != to
                         && sender.name().equals(from.name())
                         && receiver.name().equals(to.name())) {
-                    simulation
-                            .network()
-                            .cut(sender.first().number(), receiver.first().number(), simulation.now() + nanos);
+                    engine.network()
+                            .cut(sender.first().number(), receiver.first().number(), engine.now() + nanos);
                 }
             }
         }

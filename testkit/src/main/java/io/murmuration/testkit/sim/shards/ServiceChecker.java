@@ -12,6 +12,7 @@ import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.shard.ShardState;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.EntityReads;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class ServiceChecker implements SimObserver {
     private final ServiceSimulation simulation;
+    private final SimEngine engine;
     private final ServiceRun run;
 
     /** By shard: the longest history that a replica has applied, and the one that a caller has seen. */
@@ -59,6 +61,7 @@ final class ServiceChecker implements SimObserver {
 
     ServiceChecker(ServiceSimulation simulation, ServiceRun run) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.run = run;
         this.longest = new History[run.service().shards()];
         Arrays.fill(longest, History.EMPTY);
@@ -68,6 +71,9 @@ final class ServiceChecker implements SimObserver {
     /** An operator gives up some of a group's history, alone or with a consistent cut of all shards. */
     void rewrites(int shard, boolean alone) {
         rewritten.add(shard);
+        // An old copy of the map may create any shard again.
+        (shard < 0 ? simulation.groups() : List.of(simulation.groups().get(shard + 1)))
+                .forEach(group -> group.checkBy(this));
         if (alone && shard >= 0) {
             inconsistent.add(shard);
         }
@@ -119,7 +125,7 @@ final class ServiceChecker implements SimObserver {
 
     @Override
     public void halts(SimNode node, Halt halt) {
-        simulation.trace(node.label() + " halts: " + halt);
+        engine.trace(node.label() + " halts: " + halt);
         // An old copy of the map may create a shard again on nodes that it has left.
         if (!isRewritten(node.place() - 1) && !(isRewritten(-1) && halt instanceof Halt.Duplicate)) {
             throw Invariant.NO_FALSE_ALARM.violatedBy(node.label() + " halted: " + halt);
@@ -129,7 +135,7 @@ final class ServiceChecker implements SimObserver {
     @Override
     public void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
         if (result.state() instanceof ShardState<?> state) {
-            simulation.checked(() -> applied(node, (Traced) state.content()));
+            engine.checked(() -> applied(node, (Traced) state.content()));
         }
     }
 

@@ -6,6 +6,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.testkit.sim.Call;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimRandom;
@@ -35,6 +36,7 @@ final class ServiceClients {
     private static final int ALL_SHARDS = -1;
 
     private final ServiceSimulation simulation;
+    private final SimEngine engine;
     private final ServiceRun run;
     private final SimRandom random;
     private final long thinking;
@@ -80,6 +82,7 @@ final class ServiceClients {
 
     ServiceClients(ServiceSimulation simulation, ServiceRun run, SimRandom random) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.run = run;
         this.random = random;
         this.thinking = random.between(10 * FaultProfile.MILLI, 600 * FaultProfile.MILLI);
@@ -108,7 +111,7 @@ final class ServiceClients {
     }
 
     private void next(int caller, @Nullable Request retry) {
-        simulation.later(random.around(thinking), "", () -> {
+        engine.later(random.around(thinking), "", () -> {
             SimProcess process = random.pick(simulation.nodes());
             if (closed) {
                 stopped.add(() -> next(caller, retry));
@@ -171,7 +174,7 @@ final class ServiceClients {
         request.query = browse.query();
         List<History> floors = simulation.checker().seen();
         await(request, process.service().query(browse, timeout()).thenApply(browsed -> {
-            simulation.checked(() -> simulation.checker().paged(browse.range(), browsed.page(), floors));
+            engine.checked(() -> simulation.checker().paged(browse.range(), browsed.page(), floors));
             return new Answer(browsed.reply(), null, null, History.EMPTY);
         }));
     }
@@ -194,7 +197,7 @@ final class ServiceClients {
                 caller,
                 process,
                 shard,
-                simulation.now(),
+                engine.now(),
                 shard == ALL_SHARDS ? History.EMPTY : simulation.checker().seen(shard));
         history.add(request);
         open.add(request);
@@ -202,7 +205,7 @@ final class ServiceClients {
     }
 
     private void await(Request request, CompletionStage<Answer> stage) {
-        var unused = stage.whenComplete((answer, failure) -> simulation.checked(() -> ended(request, answer, failure)));
+        var unused = stage.whenComplete((answer, failure) -> engine.checked(() -> ended(request, answer, failure)));
     }
 
     void died(SimProcess process) {
@@ -218,7 +221,7 @@ final class ServiceClients {
             return;
         }
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        request.endedAt = simulation.now();
+        request.endedAt = engine.now();
         request.answer = answer;
         if (answer != null) {
             request.reason = answer.reason();

@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
@@ -32,6 +33,7 @@ final class ServiceFaults {
             Fault.LOST_MAJORITY);
 
     private final ServiceSimulation simulation;
+    private final SimEngine engine;
     private final SimRandom random;
     private final long timeout;
     private final Operator operator;
@@ -43,10 +45,11 @@ final class ServiceFaults {
 
     ServiceFaults(ServiceSimulation simulation, Set<Fault> allowed, SimRandom random) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.random = random;
         this.timeout = simulation.timeout();
-        this.operator = new Operator(simulation, random.split());
-        this.incidents = new Incidents(simulation, operator, random.split());
+        this.operator = new Operator(simulation, engine.random("operator"));
+        this.incidents = new Incidents(simulation, operator, engine.random("incidents"));
         FaultProfile profile = simulation.profile();
         EVENTS.stream().filter(profile::has).forEach(events::add);
         // As with the other faults, a run has a few kinds, unless the caller has named the few that it wants.
@@ -69,7 +72,7 @@ final class ServiceFaults {
         if (simulation.profile().has(Fault.UPGRADE)) {
             for (SimProcess process : simulation.nodes()) {
                 process.featureLevel = FeatureLevel.MANAGED_STATE;
-                simulation.later(random.between(4 * timeout, 30 * timeout), "", () -> upgrade(process));
+                engine.later(random.between(4 * timeout, 30 * timeout), "", () -> upgrade(process));
             }
         }
         repeat(events, 4 * simulation.profile().interval, this::inject);
@@ -86,7 +89,7 @@ final class ServiceFaults {
 
     private void repeat(List<Fault> faults, long interval, Consumer<Fault> inject) {
         if (!faults.isEmpty()) {
-            simulation.later(random.around(interval), "", () -> {
+            engine.later(random.around(interval), "", () -> {
                 if (!calm) {
                     count++;
                     inject.accept(random.pick(faults));
@@ -125,16 +128,13 @@ final class ServiceFaults {
                                 .toList(),
                         2 * lasting);
             case ONE_WAY -> operator.cut(process, random.pick(simulation.nodes()), lasting);
-            case PAUSE -> {
-                simulation.trace(process.name() + " pauses for " + lasting / 2 / FaultProfile.MILLI + " ms");
-                process.pausedUntil = Math.max(process.pausedUntil, simulation.now() + lasting / 2);
-            }
+            case PAUSE -> engine.pause(process.first(), lasting / 2);
             case CRASH -> kill(process, "SIGKILL");
             case POWER_FAILURE -> simulation.nodes().forEach(each -> kill(each, "power failure"));
             case ACTOR_FAILURE -> {
                 SimNode node = random.pick(process.host.nodes());
                 if (node.election() != null) {
-                    simulation.trace("an actor of " + node.label() + " fails");
+                    engine.trace("an actor of " + node.label() + " fails");
                     node.stopReplica("An actor failed.");
                 }
             }

@@ -9,6 +9,7 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.placement.PlacementMap;
 import io.murmuration.sharding.shard.ShardState;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -48,6 +49,7 @@ final class ServiceRecovery {
     private static final Duration LATE_CALLS = Duration.ofSeconds(5);
 
     private final ServiceSimulation simulation;
+    private final SimEngine engine;
     private final Operator operator;
     private final long timeout;
     private final int shards;
@@ -61,15 +63,16 @@ final class ServiceRecovery {
 
     ServiceRecovery(ServiceSimulation simulation, Operator operator) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.operator = operator;
         this.timeout = simulation.timeout();
         this.shards = simulation.service().shards();
         this.servedAt = new long[shards + 1];
-        Arrays.fill(servedAt, simulation.now());
+        Arrays.fill(servedAt, engine.now());
     }
 
     void demand() {
-        simulation.runUntil(Math.max(simulation.now(), simulation.network().lastArrival()));
+        engine.runUntil(Math.max(engine.now(), engine.network().lastArrival()));
         simulation.clients().close();
         await(Invariant.LIVENESS, FENCING * timeout, this::whyNotServing);
         await(Invariant.ONE_HISTORY, FENCING * timeout, this::whyNotOneHistory);
@@ -77,7 +80,7 @@ final class ServiceRecovery {
         if (simulation.checker().hasAppliedNothing()) {
             // A short run ends before the service has started, and its checks would see only the initial states.
             simulation.clients().reopen();
-            simulation.runUntil(simulation.now() + LATE_CALLS.toNanos());
+            engine.runFor(LATE_CALLS.toNanos());
             simulation.clients().close();
             await(Invariant.LIVENESS, FENCING * timeout, this::whyNotServing);
         }
@@ -109,12 +112,12 @@ final class ServiceRecovery {
 
     /** The time starts again with each remedy. */
     private void await(Invariant invariant, long nanos, Supplier<@Nullable String> whyNot) {
-        long began = simulation.now();
+        long began = engine.now();
         for (String why = whyNot.get(); why != null; why = whyNot.get()) {
-            if (simulation.now() - Math.max(began, remediedAt) > nanos || simulation.now() - began > 10 * nanos) {
-                throw invariant.violatedBy(why + " " + (simulation.now() - began) / timeout + " T later." + replicas());
+            if (engine.now() - Math.max(began, remediedAt) > nanos || engine.now() - began > 10 * nanos) {
+                throw invariant.violatedBy(why + " " + (engine.now() - began) / timeout + " T later." + replicas());
             }
-            simulation.runUntil(simulation.now() + 2 * timeout);
+            engine.runFor(2 * timeout);
             groups().forEach(this::remedy);
         }
     }
@@ -139,7 +142,7 @@ final class ServiceRecovery {
                 text.append(' ')
                         .append(EventFormatter.of(
                                 journal.group() + " " + journal.members().bare()));
-                text.append(" on ").append(EventFormatter.of(node, simulation.now()));
+                text.append(" on ").append(EventFormatter.of(node, engine.now()));
                 text.append(
                         halted == null
                                 ? ""
@@ -161,7 +164,7 @@ final class ServiceRecovery {
     private void remedy(int shard) {
         SimNode leader = operator.leader(shard);
         if (leader != null) {
-            servedAt[shard + 1] = simulation.now();
+            servedAt[shard + 1] = engine.now();
             if (shard == PlacementMap.PLACEMENT) {
                 eraseGrownRival(leader);
             }
@@ -176,9 +179,9 @@ final class ServiceRecovery {
                 replaceLost(leader, shard);
             }
         } else if (simulation.checker().isRewritten(shard)
-                && simulation.now() - servedAt[shard + 1] > REMEDY_AFTER * timeout) {
-            servedAt[shard + 1] = simulation.now();
-            remediedAt = simulation.now();
+                && engine.now() - servedAt[shard + 1] > REMEDY_AFTER * timeout) {
+            servedAt[shard + 1] = engine.now();
+            remediedAt = engine.now();
             SimNode best = operator.holders(shard).stream()
                     .map(process -> process.node(shard))
                     .max(Comparator.comparing(
@@ -204,7 +207,7 @@ final class ServiceRecovery {
                     && members(rival).predecessors().equals(members(leader).predecessors())
                     && leader.notices().otherGroups().stream()
                             .anyMatch(each -> each.node().equals(rival.name()))) {
-                remediedAt = simulation.now();
+                remediedAt = engine.now();
                 replicas.stream()
                         .filter(node -> Objects.equals(node.groupId(), rival.groupId()))
                         .toList()
@@ -230,10 +233,9 @@ final class ServiceRecovery {
                 || !Objects.equals(node.groupId(), leader.groupId())
                 || log.last().index() >= Operator.log(leader).commit()) {
             behindSince.remove(node);
-        } else if (simulation.now() - behindSince.computeIfAbsent(node, first -> simulation.now())
-                > REMEDY_AFTER * timeout) {
+        } else if (engine.now() - behindSince.computeIfAbsent(node, first -> engine.now()) > REMEDY_AFTER * timeout) {
             behindSince.remove(node);
-            remediedAt = simulation.now();
+            remediedAt = engine.now();
             operator.erase(node);
         }
     }
@@ -297,7 +299,7 @@ final class ServiceRecovery {
                 reads.add(simulation.clients().read(process, shard));
             }
             while (!simulation.clients().isIdle()) {
-                simulation.runUntil(simulation.now() + timeout / 10);
+                engine.runFor(timeout / 10);
             }
             for (ServiceClients.Request read : reads) {
                 if (read.answer == null || !read.answer.history().startsWith(floor)) {
@@ -317,7 +319,7 @@ final class ServiceRecovery {
     private <T> @Nullable T result(CompletionStage<T> stage) {
         CompletableFuture<T> result = stage.exceptionally(failure -> null).toCompletableFuture();
         for (int waited = 0; waited < 200 && !result.isDone(); waited++) {
-            simulation.runUntil(simulation.now() + timeout / 10);
+            engine.runFor(timeout / 10);
         }
         return result.getNow(null);
     }
@@ -381,7 +383,7 @@ final class ServiceRecovery {
     private @Nullable String whyNotAtRest() {
         SimNode leader = operator.leader(PlacementMap.PLACEMENT);
         long before = leader == null ? -1 : Operator.log(leader).last().index();
-        simulation.runUntil(simulation.now() + 8 * timeout);
+        engine.runFor(8 * timeout);
         leader = operator.leader(PlacementMap.PLACEMENT);
         return leader != null && Operator.log(leader).last().index() == before ? null : "The map keeps changing";
     }

@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.Versioned;
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimRandom;
@@ -29,6 +30,7 @@ final class ServiceWaiters {
     static final Duration FOREVER = Duration.ofDays(1);
 
     private final ServiceSimulation simulation;
+    private final SimEngine engine;
     private final int callers;
     private final SimRandom random;
     private final Set<Wait> open = new LinkedHashSet<>();
@@ -76,6 +78,7 @@ final class ServiceWaiters {
 
     ServiceWaiters(ServiceSimulation simulation, int callers, SimRandom random) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.callers = callers;
         this.random = random;
     }
@@ -104,7 +107,7 @@ final class ServiceWaiters {
     }
 
     private void next(Caller caller) {
-        simulation.later(random.around(random.chance(0.5) ? FaultProfile.MILLI : 200 * FaultProfile.MILLI), "", () -> {
+        engine.later(random.around(random.chance(0.5) ? FaultProfile.MILLI : 200 * FaultProfile.MILLI), "", () -> {
             SimProcess process = random.pick(simulation.nodes());
             if (closed) {
                 return;
@@ -122,7 +125,7 @@ final class ServiceWaiters {
             };
             var unused = wait.result.whenComplete((value, failure) -> next(caller));
             if (random.chance(0.1)) {
-                simulation.later(random.around(simulation.timeout()), "", () -> wait.result.cancel(false));
+                engine.later(random.around(simulation.timeout()), "", () -> wait.result.cancel(false));
             }
         });
     }
@@ -134,7 +137,7 @@ final class ServiceWaiters {
                 process, milestone.shard(), history -> condition.test(milestone.of(history)), length + " commands");
         List<History> seen = new ArrayList<>(List.of(floor(milestone)));
         Predicate<History> checking = history -> {
-            simulation.checked(() -> saw(wait, seen.get(seen.size() - 1), history));
+            engine.checked(() -> saw(wait, seen.get(seen.size() - 1), history));
             seen.add(history);
             return condition.test(history);
         };
@@ -188,13 +191,13 @@ final class ServiceWaiters {
         wait.result = result;
         open.add(wait);
         // The node's clock may run fast.
-        long earliest = simulation.now() + timeout.toNanos() / 2;
-        var unused = result.whenComplete((value, failure) -> simulation.checked(() -> {
+        long earliest = engine.now() + timeout.toNanos() / 2;
+        var unused = result.whenComplete((value, failure) -> engine.checked(() -> {
             open.remove(wait);
             if (failure == null) {
                 check.accept(Objects.requireNonNull(value));
             } else if (failure instanceof TimeoutException || failure instanceof NotAppliedException.NoLeader) {
-                require(simulation.now() >= earliest, wait, "failed before its timeout: " + failure);
+                require(engine.now() >= earliest, wait, "failed before its timeout: " + failure);
             } else if (!(failure instanceof CancellationException)) {
                 boolean stopped = failure instanceof NotAppliedException.Closed && wait.process.isStopping();
                 require(stopped, wait, "failed with " + failure);

@@ -6,6 +6,8 @@ import io.murmuration.sharding.node.ClusterView;
 import io.murmuration.sharding.node.NodeContext;
 import io.murmuration.sharding.routing.Scheduler;
 import io.murmuration.sharding.service.RoutedService;
+import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimGroupHost;
 import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -22,6 +24,7 @@ import org.slf4j.helpers.NOPLogger;
 /** One machine of a simulated service. While its process runs, the production service runs on it. Not thread-safe. */
 final class SimProcess implements ClusterView {
     private final ServiceSimulation simulation;
+    private final SimEngine engine;
     final SimHost host;
     private @Nullable RoutedService service;
     private @Nullable SimGroupHost groups;
@@ -34,8 +37,6 @@ final class SimProcess implements ClusterView {
     /** It does not restart by itself before this time. */
     long downUntil;
 
-    long pausedUntil;
-
     /** The highest feature level of its release. It changes only while the process is down. */
     int featureLevel = FeatureLevel.LATEST;
 
@@ -46,6 +47,7 @@ final class SimProcess implements ClusterView {
 
     SimProcess(ServiceSimulation simulation, SimHost host) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.host = host;
     }
 
@@ -76,8 +78,8 @@ final class SimProcess implements ClusterView {
     }
 
     void start() {
-        since = simulation.now();
-        pausedUntil = 0;
+        since = engine.now();
+        engine.resume(first());
         waiters = new AtomicInteger();
         waitBudget = newWaitBudget();
         stopping = false;
@@ -111,7 +113,7 @@ final class SimProcess implements ClusterView {
     }
 
     void crash(int keptRecords) {
-        since = simulation.now();
+        since = engine.now();
         service = null;
         groups = null;
         host.crash(keptRecords);
@@ -154,7 +156,7 @@ final class SimProcess implements ClusterView {
         @Override
         public void execute(Runnable task) {
             if (host.process() == process) {
-                simulation.complete(first(), task);
+                first().environment().complete(first(), task);
             }
         }
 
@@ -162,7 +164,7 @@ final class SimProcess implements ClusterView {
         public Runnable schedule(long delayNanos, Runnable task) {
             AtomicBoolean cancelled = new AtomicBoolean();
             if (host.process() == process) {
-                simulation.inProcess(first(), Math.max(0, delayNanos), "", () -> {
+                engine.later(first(), ActorKind.CALLER, Math.max(0, delayNanos), "", () -> {
                     if (!cancelled.get()) {
                         task.run();
                     }

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.shards;
 
+import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.shards.ServiceWaiters.Wait;
@@ -17,6 +18,7 @@ final class WaitLiveness {
     private static final int AFTER_FAULTS = 30;
 
     private final ServiceSimulation simulation;
+    private final SimEngine engine;
     private final ServiceWaiters waiters;
     private final Operator operator;
     private final Supplier<Asked> commands;
@@ -24,6 +26,7 @@ final class WaitLiveness {
 
     WaitLiveness(ServiceSimulation simulation, ServiceWaiters waiters, Operator operator, Supplier<Asked> commands) {
         this.simulation = simulation;
+        this.engine = simulation.engine();
         this.waiters = waiters;
         this.operator = operator;
         this.commands = commands;
@@ -73,13 +76,13 @@ final class WaitLiveness {
         List<Wait> waits = simulation.nodes().stream()
                 .map(process -> waiters.awaitLength(process, each, length, ServiceWaiters.FOREVER))
                 .toList();
-        simulation.runUntil(simulation.now() + timeout);
+        engine.runFor(timeout);
         if (cut) {
-            cutOffAFollower(leader, command.shard(), simulation.now() + (timeouts + 4) * timeout);
+            cutOffAFollower(leader, command.shard(), engine.now() + (timeouts + 4) * timeout);
         }
         for (int sent = 0; sent < 2; sent++) {
             var unused = simulation.processOf(leader).service().ask(command, Duration.ofNanos(timeout));
-            simulation.runUntil(simulation.now() + timeout / 2);
+            engine.runFor(timeout / 2);
         }
         if (leader.leads() && historyOf(leader).length >= length) {
             within(
@@ -97,9 +100,9 @@ final class WaitLiveness {
         if (voters.size() >= 3) {
             String name = voters.get(voters.get(0).equals(leader.name()) ? 1 : 0);
             int follower = simulation.process(name).node(shard).number();
-            simulation.trace(name + " is cut off from " + leader.name());
-            simulation.network().cut(leader.number(), follower, until);
-            simulation.network().cut(follower, leader.number(), until);
+            engine.trace(name + " is cut off from " + leader.name());
+            engine.network().cut(leader.number(), follower, until);
+            engine.network().cut(follower, leader.number(), until);
         }
     }
 
@@ -108,12 +111,12 @@ final class WaitLiveness {
     }
 
     private void within(int timeouts, Supplier<@Nullable String> whyNot) {
-        long end = simulation.now() + timeouts * timeout;
+        long end = engine.now() + timeouts * timeout;
         for (String why = whyNot.get(); why != null; why = whyNot.get()) {
-            if (simulation.now() >= end) {
+            if (engine.now() >= end) {
                 throw Invariant.WAITERS_WAKE.violatedBy(why + " after " + timeouts + " T.");
             }
-            simulation.runUntil(simulation.now() + timeout / 2);
+            engine.runFor(timeout / 2);
         }
     }
 }

@@ -27,7 +27,7 @@ final class CheckersTest {
 
     @Test
     void lastCallsWaitForAStopThatBeganDuringTheFaults() {
-        run.simulation.disks().delaySyncs(SLOW_SYNC);
+        run.simulation.engine().disks().delaySyncs(SLOW_SYNC);
         leader.stopGroup();
         leader.startGroup();
         assertThat(leader.serves()).as("serves during its leadership transfer").isTrue();
@@ -41,9 +41,10 @@ final class CheckersTest {
 
     @Test
     void retirementMayTakeATimeoutAndThreeSyncsButNoLonger() {
-        run.simulation.disks().delaySyncs(SLOW_SYNC);
+        run.simulation.engine().disks().delaySyncs(SLOW_SYNC);
         // This checker is not attached to the group, so it never learns of a successor.
-        LeadershipChecker checker = new LeadershipChecker(run.group, Fault.RETIREMENT, run.simulation.stalled());
+        LeadershipChecker checker = new LeadershipChecker(
+                run.group, Fault.RETIREMENT, run.simulation.engine().stalled());
         checker.begin();
         checker.retires(leader);
         checker.stopped(leader);

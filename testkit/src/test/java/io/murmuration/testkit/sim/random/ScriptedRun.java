@@ -26,7 +26,7 @@ final class ScriptedRun {
     }
 
     void pass(long nanos) {
-        simulation.runUntil(simulation.now() + nanos);
+        simulation.engine().runUntil(simulation.engine().now() + nanos);
     }
 
     SimNode leader() {

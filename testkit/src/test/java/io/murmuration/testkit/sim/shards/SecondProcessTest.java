@@ -33,7 +33,7 @@ final class SecondProcessTest {
     }
 
     private void pass(int timeouts) {
-        simulation.runUntil(simulation.now() + timeouts * T.toNanos());
+        simulation.engine().runUntil(simulation.engine().now() + timeouts * T.toNanos());
     }
 
     @Test

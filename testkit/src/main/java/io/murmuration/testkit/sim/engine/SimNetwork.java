@@ -1,4 +1,4 @@
-package io.murmuration.testkit.sim.random;
+package io.murmuration.testkit.sim.engine;
 
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.FaultProfile;
@@ -97,12 +97,12 @@ public final class SimNetwork {
     }
 
     /** Drops Log messages and snapshot chunks from one node to another until the given time. */
-    void grey(int from, int to, long until) {
+    public void grey(int from, int to, long until) {
         greyUntil[from * nodes + to] = Math.max(greyUntil[from * nodes + to], until);
     }
 
     /** Resumes losing, delaying and duplicating messages. */
-    void disturb() {
+    public void disturb() {
         calm = false;
     }
 

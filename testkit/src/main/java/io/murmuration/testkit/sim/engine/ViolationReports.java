@@ -1,4 +1,4 @@
-package io.murmuration.testkit.sim.random;
+package io.murmuration.testkit.sim.engine;
 
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
@@ -22,8 +22,8 @@ public final class ViolationReports {
     private ViolationReports() {}
 
     /** Handles an exception that production also expects from a core, and rethrows any other as a violation. */
-    public static void handle(@Nullable SimNode node, RuntimeException thrown, Consumer<String> trace) {
-        if (node == null || thrown instanceof OutsideWorld.InvalidHandler) {
+    static void handle(@Nullable SimNode node, RuntimeException thrown, Consumer<String> trace) {
+        if (node == null || thrown instanceof InvalidHandler) {
             throw thrown;
         }
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
@@ -50,12 +50,12 @@ public final class ViolationReports {
     }
 
     /** Adds the name of the group. */
-    static Violation inGroup(String group, Violation violation) {
+    public static Violation inGroup(String group, Violation violation) {
         return new Violation(violation.invariant(), "Group " + group + ": " + violation.getMessage(), violation);
     }
 
     /** Adds the seed, the settings of the run, its faults and its last events. */
-    public static Violation report(
+    static Violation report(
             Violation violation, long seed, String run, long steps, long now, Set<Fault> faults, Trace trace) {
         List<String> lines = new ArrayList<>();
         lines.add("Seed " + seed + ", step " + steps + ", " + EventFormatter.seconds(now) + " s: "
@@ -72,5 +72,14 @@ public final class ViolationReports {
         lines.addAll(trace.last());
         lines.add("");
         return new Violation(violation.invariant(), String.join(System.lineSeparator(), lines), violation);
+    }
+
+    /** A mistake in the test, which is no violation. */
+    public static final class InvalidHandler extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        public InvalidHandler(String message) {
+            super(message);
+        }
     }
 }

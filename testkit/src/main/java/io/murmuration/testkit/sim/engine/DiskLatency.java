@@ -1,4 +1,4 @@
-package io.murmuration.testkit.sim.random;
+package io.murmuration.testkit.sim.engine;
 
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.FaultProfile;
@@ -30,7 +30,7 @@ public final class DiskLatency {
     }
 
     /** Adds 1 to 2.5 election timeouts to each fsync of the node until the given time. */
-    void slow(SimNode node, long until) {
+    public void slow(SimNode node, long until) {
         slowUntil[node.number()] = Math.max(slowUntil[node.number()], until);
     }
 

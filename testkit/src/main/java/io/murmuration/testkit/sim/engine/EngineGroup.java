@@ -1,0 +1,201 @@
+package io.murmuration.testkit.sim.engine;
+
+import io.murmuration.actor.Wire;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.testkit.sim.check.RaftChecker;
+import io.murmuration.testkit.sim.node.ActorKind;
+import io.murmuration.testkit.sim.node.Environment;
+import io.murmuration.testkit.sim.node.Event;
+import io.murmuration.testkit.sim.node.FaultProfile;
+import io.murmuration.testkit.sim.node.NodeLimits;
+import io.murmuration.testkit.sim.node.SimGroup;
+import io.murmuration.testkit.sim.node.SimHost;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.SimObserver;
+import io.murmuration.testkit.sim.node.SimRandom;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One group on a {@link SimEngine}. It turns the messages, timers and disk operations of the group's replicas into
+ * events, and always has a checker of Raft's rules. Not thread-safe.
+ */
+public abstract class EngineGroup implements Environment {
+    protected final SimEngine engine;
+    private final FaultProfile profile;
+    private final int place;
+    private final SimGroup group;
+    private final List<SimNode> nodes = new ArrayList<>();
+    private final SimRandom mailboxes;
+    private final SimRandom crashes;
+    private final double crashChance;
+
+    /** By node, sender and receiver: when the last local message arrives. */
+    private final long[] localAt;
+
+    private @Nullable SimObserver incidentChecker;
+
+    /**
+     * @param place the group's index in the run
+     * @param crashChance the probability that the process dies before an effect
+     */
+    protected EngineGroup(SimEngine engine, int place, SimGroup group, double crashChance) {
+        this.engine = engine;
+        this.profile = engine.profile();
+        this.place = place;
+        this.group = group;
+        this.mailboxes = engine.random("mailboxes");
+        this.crashes = engine.random("crashes");
+        this.crashChance = crashChance;
+        this.localAt = new long[group.names().size() * ActorKind.COUNT * ActorKind.COUNT];
+    }
+
+    void addReplica(SimHost host) {
+        SimNode node = new SimNode(host, place, this, group, engine.random("replica " + place + "/" + nodes.size()));
+        nodes.add(node);
+        host.add(node);
+    }
+
+    /** Returns the checker that applies until an operator incident begins. */
+    public abstract RaftChecker checker();
+
+    /** An incident breaks Raft's assumptions, so other checks apply from now on. */
+    public void checkBy(SimObserver checker) {
+        incidentChecker = checker;
+    }
+
+    @Override
+    public SimObserver observer() {
+        return incidentChecker == null ? checker() : incidentChecker;
+    }
+
+    public SimGroup group() {
+        return group;
+    }
+
+    /** The replicas, one per host. */
+    public List<SimNode> nodes() {
+        return nodes;
+    }
+
+    /** The replica that gets the messages for this name. */
+    public SimNode node(String name) {
+        return nodes.get(group.names().indexOf(name));
+    }
+
+    @Override
+    public long now() {
+        return engine.now();
+    }
+
+    @Override
+    public NodeLimits limits() {
+        return profile.limits;
+    }
+
+    @Override
+    public long memoryBytesMax() {
+        return profile.memoryBytesMax();
+    }
+
+    @Override
+    public void post(SimNode node, ActorKind from, ActorKind to, Object message) {
+        int channel = (node.number() * ActorKind.COUNT + from.slot()) * ActorKind.COUNT + to.slot();
+        long at = now() + mailboxDelay();
+        if (!engine.isCalm() && mailboxes.chance(profile.late)) {
+            at += mailboxes.around(20 * FaultProfile.MILLI);
+        }
+        localAt[channel] = Math.max(localAt[channel], at);
+        engine.add(localAt[channel], node, node.instanceOf(to), from.word(), to, message);
+    }
+
+    private long mailboxDelay() {
+        return mailboxes.nextLong(engine.isCalm() ? 20 * FaultProfile.MICRO : profile.step);
+    }
+
+    @Override
+    public void postLater(SimNode node, ActorKind to, long nanos, Object message) {
+        engine.add(now() + nanos, node, node.instanceOf(to), null, to, message);
+    }
+
+    @Override
+    public void complete(SimNode node, Runnable completion) {
+        engine.later(node, ActorKind.CALLER, mailboxDelay(), "", completion);
+    }
+
+    @Override
+    public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
+        SimNode receiver = node(other);
+        long at = engine.network().arrival(node, from, receiver, to, now());
+        if (at == SimNetwork.LOST) {
+            return;
+        }
+        String sender = (from == ActorKind.HEARTBEATS ? node.name() : node.label()) + "/" + from.word();
+        engine.add(at, receiver, Event.ANY_INSTANCE, sender, to, message);
+        long again = engine.network().secondArrival(at);
+        // Pekko delivers at most once. Only that allows a refused proposal to be reported as not applied.
+        if (again != SimNetwork.LOST && !(ClientRpc.Relayed.unwrap(message.body()) instanceof ClientRpc.Propose)) {
+            engine.add(again, receiver, Event.ANY_INSTANCE, sender, to, message);
+        }
+        SimNode neighbour = message.group() == null || to == ActorKind.GROUP ? receiver : strayReceiver(receiver);
+        if (neighbour != receiver) {
+            engine.add(at, neighbour, Event.ANY_INSTANCE, sender, to, message);
+        }
+    }
+
+    /** Returns a replica of another group that gets a copy of the next message, or else the receiver itself. */
+    protected SimNode strayReceiver(SimNode receiver) {
+        return receiver;
+    }
+
+    @Override
+    public void wake(SimNode node, ActorKind actor, long localNanos) {
+        long tick = engine.layout().tickNanos();
+        long at = (node.clock().when(localNanos, now()) + tick - 1) / tick * tick
+                + mailboxes.nextLong((node.host().several() ? 5 : 100) * FaultProfile.MICRO);
+        engine.add(at, node, node.instanceOf(actor), null, actor, new Event.Ring(localNanos));
+    }
+
+    @Override
+    public void sync(SimNode node) {
+        long lasting = engine.disks().sync(node, now(), engine.isCalm());
+        boolean fails = engine.disks().fails(engine.isCalm());
+        engine.later(node, ActorKind.CALLER, lasting, fails ? " fails to sync" : " has synced", () -> {
+            if (fails && !engine.isCalm()) {
+                engine.kill(node, "a failed sync");
+            } else {
+                node.host().synced();
+            }
+        });
+    }
+
+    @Override
+    public void recover(SimNode node) {
+        engine.later(node, ActorKind.STORE, engine.disks().recovery(), " has read its journal", () -> {
+            if (node.disk().full()) {
+                // Recovery ends with an fsync of the records read, which needs space.
+                recover(node);
+            } else {
+                node.recovered();
+            }
+        });
+    }
+
+    @Override
+    public void restartLater(SimNode node) {
+        engine.later(node, ActorKind.STORE, 200 * FaultProfile.MILLI, " restarts its replica", node::begin);
+    }
+
+    @Override
+    public void beforeEffect(SimNode node) {
+        if (!engine.isCalm() && crashes.chance(crashChance)) {
+            throw new Environment.Crash();
+        }
+    }
+
+    @Override
+    public void aside(SimNode node, String what, Runnable end) {
+        engine.later(node, ActorKind.CALLER, engine.disks().aside(node, now(), engine.isCalm()), " " + what, end);
+    }
+}

@@ -1,0 +1,136 @@
+package io.murmuration.testkit.sim.shards;
+
+import io.murmuration.Group;
+import io.murmuration.actor.driver.EffectRunner;
+import io.murmuration.actor.wait.WaitBudget;
+import io.murmuration.core.election.ElectionSettings;
+import io.murmuration.core.model.Members;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.Relayed;
+import io.murmuration.testkit.sim.check.QuiescenceChecker;
+import io.murmuration.testkit.sim.check.RaftChecker;
+import io.murmuration.testkit.sim.engine.EngineGroup;
+import io.murmuration.testkit.sim.node.ActorKind;
+import io.murmuration.testkit.sim.node.FaultProfile;
+import io.murmuration.testkit.sim.node.SimGroup;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.TableProfile;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+
+/** A shard or the placement group of a simulated service, with the settings of its replicas. Not thread-safe. */
+final class ServiceGroup extends EngineGroup {
+    private static final int RESULT_BYTES_MAX = 131_072;
+
+    private final ServiceSimulation simulation;
+    private final RaftChecker checker;
+
+    ServiceGroup(ServiceSimulation simulation, int place, SimGroup group) {
+        // A process runs many groups, and a run is long.
+        super(simulation.engine(), place, group, simulation.profile().crashBetweenEffects / 10);
+        this.simulation = simulation;
+        this.checker = new Checker();
+    }
+
+    @Override
+    public RaftChecker checker() {
+        return checker;
+    }
+
+    @Override
+    public SimNode node(String name) {
+        return nodes().get(simulation.addressed(name).first().number());
+    }
+
+    @Override
+    public List<String> contacts() {
+        return simulation.contacts();
+    }
+
+    @Override
+    public TableProfile tables() {
+        return simulation.tables();
+    }
+
+    @Override
+    public boolean placesGroups() {
+        return true;
+    }
+
+    @Override
+    public WaitBudget waitBudget(SimNode node) {
+        return simulation.processOf(node).waitBudget;
+    }
+
+    @Override
+    public int featureLevel(SimNode node) {
+        return simulation.processOf(node).featureLevel;
+    }
+
+    @Override
+    public StateMachine<?> machine(SimNode node) {
+        Group<?> definition = node.definition();
+        return definition == null ? node.group().machine() : definition.machine();
+    }
+
+    @Override
+    public EffectRunner effects(SimNode node) {
+        return new EffectRunner(
+                Objects.requireNonNull(node.definition()),
+                node.group().codec(),
+                RESULT_BYTES_MAX,
+                job -> engine.later(
+                        node, ActorKind.MACHINE, engine.random("handlers").around(50 * FaultProfile.MICRO), "", job));
+    }
+
+    @Override
+    public Object unwrapped(Command<?> command) {
+        Object sent = command instanceof Relayed<?> envelope ? Objects.requireNonNull(envelope.command()) : command;
+        if (sent instanceof TracedService.Parcel parcel) {
+            return parcel.command();
+        }
+        return sent instanceof TracedService.Asked asked ? asked.command() : sent;
+    }
+
+    @Override
+    public boolean mayFailToFold(SimNode node) {
+        // Without dry runs, or with those of another history.
+        return node.place() > 0 && node.group().rejectsOnException();
+    }
+
+    @Override
+    public ElectionSettings election(SimNode node, Duration timeout) {
+        return new ElectionSettings(timeout, 0, OptionalInt.empty(), true);
+    }
+
+    /** Checks Raft's rules, and passes on what the service's checker needs. */
+    private final class Checker extends RaftChecker {
+        Checker() {
+            super(
+                    group(),
+                    new QuiescenceChecker(simulation.profile(), group().names().size()));
+        }
+
+        @Override
+        public void inForce(SimNode node, Members members) {
+            super.inForce(node, members);
+            simulation.checker().inForce(node, members);
+        }
+
+        @Override
+        public void won(SimNode node, long term) {
+            super.won(node, term);
+            simulation.checker().won(node, term);
+        }
+
+        @Override
+        public void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
+            simulation.checker().folded(node, command, meta, before, result);
+        }
+    }
+}
