@@ -53,7 +53,8 @@ final class ChaosCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "FAULT",
             description = "Faults to inject (default: all): kill, pause, partition, one-way, delay, depose, lost-reply,"
-                    + " restart, membership, wipe, snapshot.")
+                    + " restart, membership, wipe, snapshot, and the lasting cut-link, one-way-link, slow-link,"
+                    + " slow-disk, dead-node, starve.")
     private @Nullable List<ChaosFault> faults;
 
     @Option(names = "--rate", paramLabel = "N", description = "Operations per second over all nodes (default: 100).")

@@ -29,7 +29,48 @@ public enum ChaosFault {
     /** Deletes a node's data directory, and replaces the member. A sharded service does that itself. */
     WIPE,
     /** Requests a snapshot on every node. Selecting it also makes all nodes compact their logs every few seconds. */
-    SNAPSHOT;
+    SNAPSHOT,
+    /**
+     * Cuts the link between two nodes, which both still reach the others.
+     *
+     * @since 0.4.0
+     */
+    CUT_LINK,
+    /**
+     * Blocks one direction of the link between two nodes.
+     *
+     * @since 0.4.0
+     */
+    ONE_WAY_LINK,
+    /**
+     * Limits the bandwidth between two nodes.
+     *
+     * @since 0.4.0
+     */
+    SLOW_LINK,
+    /**
+     * Delays every fsync of one node.
+     *
+     * @since 0.4.0
+     */
+    SLOW_DISK,
+    /**
+     * Kills a node as a power failure does, without closing its connections, and leaves it down.
+     *
+     * @since 0.4.0
+     */
+    DEAD_NODE,
+    /**
+     * Lets all nodes run only for a small part of the time, as a CPU limit does.
+     *
+     * @since 0.4.0
+     */
+    STARVE;
+
+    /** Whether it lasts so long that the cluster must serve while it holds. */
+    boolean isLasting() {
+        return compareTo(CUT_LINK) >= 0;
+    }
 
     /** The name on the command line and in reports. */
     String label() {

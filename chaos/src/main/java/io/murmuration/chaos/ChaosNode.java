@@ -3,6 +3,7 @@ package io.murmuration.chaos;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.murmuration.Explanation;
+import io.murmuration.Finding;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.Murmuration;
@@ -28,12 +29,19 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 
 /** The main class of a node in a chaos run. It serves the runner's requests, each {@code VERB MILLIS [ARGUMENT]}. */
 final class ChaosNode {
     /** The system property with the file of this process's {@link AppliedEntry applied entries}. */
     static final String APPLIED_FILE = "chaos.applied-file";
+
+    /** What a large ping carries in each direction. */
+    static final int LARGE_PING_BYTES = 8 << 10;
 
     private final MurmurationNode node;
     private final Map<String, String> addresses;
@@ -91,11 +99,12 @@ final class ChaosNode {
             ChaosWorkload workload =
                     Values.instantiate(Class.forName(arguments[0]).asSubclass(ChaosWorkload.class));
             Config config = NodeConfig.load(Arrays.copyOfRange(arguments, 2, arguments.length));
+            SlowDisk.install();
             MurmurationNode node = MurmurationNode.start(confined(config, addresses));
             OutputStream applied = new FileOutputStream(System.getProperty(APPLIED_FILE), true);
             JvmChild.serve(new ChaosNode(node, addresses, workload, applied)::answer);
             JvmChild.ready("");
-        } catch (IOException | ClassNotFoundException | RuntimeException | Error failure) {
+        } catch (IOException | ReflectiveOperationException | RuntimeException | Error failure) {
             failure.printStackTrace(System.err);
             Runtime.getRuntime().halt(MurmurationNode.FAILED);
         }
@@ -116,7 +125,11 @@ final class ChaosNode {
         String[] words = request.split(" ", -1);
         Duration timeout = Duration.ofMillis(Long.parseLong(words[1]));
         return switch (words[0]) {
-            case "ping" -> ping(words[2], timeout);
+            case "ping" -> ping(words[2], 0, timeout);
+            case "large-ping" -> ping(words[2], LARGE_PING_BYTES, timeout);
+            case "slow-disk" ->
+                CompletableFuture.completedFuture(String.valueOf(SlowDisk.delay(Long.parseLong(words[2]))));
+            case "starved" -> isStarved().thenApply(String::valueOf);
             case "resources" -> CompletableFuture.supplyAsync(Resources::measure, task -> new Thread(task).start());
             default -> requests.answer(words[0], timeout, words[2]);
         };
@@ -176,13 +189,22 @@ final class ChaosNode {
         return (cause instanceof OutcomeUnknownException ? "unknown " : "!") + cause;
     }
 
+    private CompletionStage<Boolean> isStarved() {
+        return Murmuration.get(node.system()).replicas().stream()
+                .findFirst()
+                .orElseThrow()
+                .explain()
+                .thenApply(explanation -> explanation.findings().stream()
+                        .anyMatch(finding -> finding.kind() == Finding.Kind.CPU_STARVED));
+    }
+
     /** Measures a round trip through Artery in milliseconds. It does not involve the group. */
-    private CompletionStage<String> ping(String peer, Duration timeout) {
+    private CompletionStage<String> ping(String peer, int bytes, Duration timeout) {
         long start = System.nanoTime();
-        return node.system()
-                .classicSystem()
-                .actorSelection(system(addresses.get(peer)) + "/user")
-                .resolveOne(timeout)
+        ActorSelection guardian = node.system().classicSystem().actorSelection(system(addresses.get(peer)) + "/user");
+        return Patterns.ask(guardian, new Identify("x".repeat(bytes)), timeout)
+                // Dead letters answer without a reference.
+                .thenApply(reply -> ((ActorIdentity) reply).getActorRef().orElseThrow())
                 .thenApply(found -> String.valueOf((System.nanoTime() - start) / 1_000_000));
     }
 }

@@ -151,6 +151,24 @@ final class Clients {
         return lastFailure;
     }
 
+    /**
+     * The outages from a time until now. A service's reads do not count, because a node without the shard refuses them.
+     */
+    synchronized List<Outage> outagesSince(long nanos) {
+        int first = calls.size();
+        while (first > 0 && calls.get(first - 1).callNanos() >= nanos) {
+            first--;
+        }
+        List<Integer> positions = IntStream.range(first, calls.size())
+                .filter(position -> service == null || !calls.get(position).isRead())
+                .boxed()
+                .toList();
+        return Outage.of(
+                positions.stream().map(calls::get).toList(),
+                index -> shards.get(positions.get(index)),
+                clock.getAsLong());
+    }
+
     synchronized List<Call> history(int shard) {
         return IntStream.range(0, calls.size())
                 .filter(position -> shards.get(position) == shard)

@@ -4,8 +4,10 @@ import io.murmuration.chaos.ChaosResult.Outcome;
 import io.murmuration.testkit.history.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Collects what a run has observed, and decides its outcome. Not thread-safe. */
@@ -46,7 +48,21 @@ final class Findings {
         long applied = injections.stream().filter(Injection::applied).count();
         (applied == 0 ? doubts : checked)
                 .add(applied + " of " + injections.size() + " faults were applied and confirmed.");
+        reportOutages();
         judgeGrowth();
+    }
+
+    private void reportOutages() {
+        Map<ChaosFault, List<Outage>> byKind = new EnumMap<>(ChaosFault.class);
+        injections.stream()
+                .filter(fault -> fault.applied() && !fault.outages.isEmpty())
+                .forEach(fault -> byKind.computeIfAbsent(fault.kind, kind -> new ArrayList<>())
+                        .addAll(fault.outages));
+        if (!byKind.isEmpty()) {
+            checked("The longest outage per fault, for callers on running nodes:");
+            byKind.forEach(
+                    (kind, all) -> checked(String.format(Locale.ROOT, "  %-14s%s", kind.label(), Outage.longest(all))));
+        }
     }
 
     private void judgeGrowth() {

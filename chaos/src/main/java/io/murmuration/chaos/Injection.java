@@ -1,7 +1,10 @@
 package io.murmuration.chaos;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The record of one fault: what was done, and what shows that it happened. Not thread-safe. */
 final class Injection {
@@ -11,6 +14,12 @@ final class Injection {
     String action = "";
     /** How the group recovered; empty for a fault inside another. */
     String recovery = "";
+
+    /** The nodes that it killed or froze, whose callers do not count. */
+    final Set<String> stopped = new HashSet<>();
+
+    /** Those of the running nodes, until the group recovered; empty for a fault inside another. */
+    List<Outage> outages = List.of();
 
     private final List<String> evidence = new ArrayList<>();
     private boolean doubted;
@@ -30,6 +39,10 @@ final class Injection {
     /** Whether all of its effects were seen, and at least one. */
     boolean applied() {
         return !doubted && !evidence.isEmpty();
+    }
+
+    String outages() {
+        return outages.stream().map(Outage::toString).collect(Collectors.joining(", "));
     }
 
     String evidence() {

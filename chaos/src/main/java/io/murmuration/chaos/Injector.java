@@ -69,6 +69,11 @@ final class Injector {
                         membership(fault, step, targets);
                     }
                 }
+                case CUT_LINK, ONE_WAY_LINK -> cutLink(fault, step, targets);
+                case SLOW_LINK -> slowLink(fault, step, targets);
+                case SLOW_DISK -> slowDisk(fault, step, targets);
+                case DEAD_NODE -> deadNode(fault, step, targets);
+                case STARVE -> starve(fault, step);
                 case WIPE -> wipe(fault, targets);
                 case SNAPSHOT -> {
                     fault.action = "snapshot all nodes";
@@ -139,6 +144,7 @@ final class Injector {
     }
 
     private void kill(Injection fault, List<String> victims) {
+        fault.stopped.addAll(victims);
         fault.confirm(
                 nodes.kill(victims).stream().allMatch(code -> code == KILLED),
                 String.join(", ", victims) + " exited with code " + KILLED);
@@ -147,6 +153,7 @@ final class Injector {
     private void pause(Injection fault, Step step, Targets targets) {
         String node = targets.first();
         fault.action = "pause " + targets.name(node);
+        fault.stopped.add(node);
         nodes.pause(node);
         nodes.pass(Duration.ofMillis(100));
         CompletableFuture<String> status = nodes.ask(node, "status", WITHIN, "");
@@ -154,6 +161,63 @@ final class Injector {
         boolean silent = !status.isDone();
         nodes.resume(node);
         fault.confirm(silent && nodes.answer(status, WITHIN).isPresent(), node + " answered only after it was resumed");
+    }
+
+    private void deadNode(Injection fault, Step step, Targets targets) {
+        String node = targets.killable().get(0);
+        fault.action = "kill " + targets.name(node) + " silently, and leave it down";
+        network.isolate(node);
+        kill(fault, List.of(node));
+        hold(step);
+        network.heal();
+        nodes.start(List.of(node));
+    }
+
+    /**
+     * The nodes run in turn, as on one crowded core. Unlike a busy loop, this takes no CPU time from other processes.
+     */
+    private void starve(Injection fault, Step step) {
+        long period = 600 + 3L * step.variant();
+        long turn = period / nodes.names().size();
+        fault.action = "run each node for " + turn / 2 + " ms in every " + period + " ms";
+        long term = highestTerm();
+        nodes.names().forEach(nodes::pause);
+        long end = millis.getAsLong() + step.hold().toMillis();
+        while (millis.getAsLong() < end) {
+            for (String node : nodes.names()) {
+                nodes.pass(Duration.ofMillis(turn / 2));
+                nodes.resume(node);
+                nodes.pass(Duration.ofMillis(turn / 2));
+                nodes.pause(node);
+            }
+        }
+        nodes.names().forEach(nodes::resume);
+        List<CompletableFuture<String>> reports = nodes.names().stream()
+                .map(node -> nodes.ask(node, "starved", WITHIN, ""))
+                .toList();
+        fault.confirm(
+                reports.stream().anyMatch(report -> nodes.answer(report, WITHIN).equals(Optional.of("true"))),
+                "explain reported CPU_STARVED");
+        fault.confirm(true, "the term went from " + term + " to " + highestTerm());
+    }
+
+    private long highestTerm() {
+        return nodes.statuses(nodes.names()).values().stream()
+                .mapToLong(NodeStatus::term)
+                .max()
+                .orElse(0);
+    }
+
+    private void slowDisk(Injection fault, Step step, Targets targets) {
+        String node = targets.first();
+        long delay = 100 + 9L * step.variant();
+        fault.action = "delay each fsync of " + targets.name(node) + " by " + delay + " ms";
+        var unused = nodes.answer(node, "slow-disk", WITHIN, String.valueOf(delay));
+        hold(step);
+        long delayed = nodes.answer(node, "slow-disk", WITHIN, "0")
+                .map(Long::parseLong)
+                .orElse(0L);
+        fault.confirm(delayed > 0, (delayed > 0 ? delayed + " " : "") + "fsyncs were delayed");
     }
 
     private void snapshot(Injection fault, String node) {
@@ -189,6 +253,40 @@ final class Injector {
         boolean outgoing = step.variant() % 2 == 0;
         fault.action = "block everything " + (outgoing ? "from " : "to ") + targets.name(node);
         cut(fault, node, targets.last(), () -> block(node, outgoing));
+        hold(step);
+        network.heal();
+    }
+
+    private void cutLink(Injection fault, Step step, Targets targets) {
+        boolean both = step.kind() == ChaosFault.CUT_LINK;
+        String from = step.variant() % 2 == 0 ? targets.first() : targets.last();
+        String to = step.variant() % 2 == 0 ? targets.last() : targets.first();
+        fault.action =
+                "cut the link from " + targets.name(from) + " to " + targets.name(to) + (both ? " and back" : "");
+        cut(fault, from, to, () -> {
+            network.block(from, to);
+            if (both) {
+                network.block(to, from);
+            }
+        });
+        hold(step);
+        network.heal();
+    }
+
+    private void slowLink(Injection fault, Step step, Targets targets) {
+        String one = targets.first();
+        String other = targets.last();
+        long rate = (32L + step.variant()) << 10;
+        fault.action = "limit the link between " + targets.name(one) + " and " + targets.name(other) + " to "
+                + (rate >> 10) + " KiB/s";
+        nodes.await(WITHIN, () -> ping(one, other, SILENCE).isPresent());
+        network.throttle(one, other, rate);
+        network.throttle(other, one, rate);
+        long expected = 2_000L * ChaosNode.LARGE_PING_BYTES / rate;
+        long trip = nodes.answer(one, "large-ping", WITHIN, other)
+                .map(Long::parseLong)
+                .orElse(0L);
+        fault.confirm(trip >= expected, "a large ping took " + Math.max(trip, expected) + " ms");
         hold(step);
         network.heal();
     }

@@ -88,6 +88,7 @@ final class Report {
                 fault.kind.label(),
                 fault.action,
                 (fault.applied() ? "" : "NOT APPLIED: ") + fault.evidence(),
+                fault.outages(),
                 fault.recovery);
     }
 

@@ -165,8 +165,13 @@ final class Run {
             outer.recovery = String.format(Locale.ROOT, "%.1f s; %s", (millis() - outer.toMillis) / 1e3, leadership);
             for (Injection fault : findings.injections.subList(first + 1, findings.injections.size())) {
                 say(describe(fault) + ", during:");
+                outer.stopped.addAll(fault.stopped);
             }
+            outer.outages = clients.outagesSince(outer.fromMillis * 1_000_000).stream()
+                    .filter(outage -> !outer.stopped.contains(outage.node()))
+                    .toList();
             say(describe(outer)
+                    + (outer.outages.isEmpty() ? "" : "; longest outage " + Outage.longest(outer.outages))
                     + String.format(Locale.ROOT, "; recovered in %s; %,d answers", outer.recovery, clients.answered()));
             nodes.pass(CALM);
             if (millis() - sampled >= Growth.INTERVAL.toMillis()) {

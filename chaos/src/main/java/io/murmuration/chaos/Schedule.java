@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The endless sequence of faults that a run's settings determine. It consists of rounds, each with every selected kind
- * once, in random order. After the first round, a fault may have a second one inside it.
+ * once, in random order but with the lasting ones last. After the first round, a fault may have a second one inside it.
  *
  * <p>A kill resets a process's threads, descriptors and heap. So after its first rounds, a long run has no more full
  * restarts, and spares one node from kills and wipes.
@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class Schedule {
     /** The shortest run that spares a node. */
     static final Duration LONG_RUN = Duration.ofMinutes(10);
+
+    /** How long a lasting fault holds: 30 election timeouts by default. */
+    static final Duration LASTING = Duration.ofSeconds(15);
 
     /** The faults that may happen inside another. Neither undoes the other, and the inner one loses no disk. */
     private static final Map<ChaosFault, List<ChaosFault>> INNER = Map.of(
@@ -78,8 +81,13 @@ final class Schedule {
             if (spares()) {
                 kinds.remove(RESTART);
             }
+            List<ChaosFault> lasting = new ArrayList<>(kinds);
+            kinds.removeIf(ChaosFault::isLasting);
+            lasting.removeAll(kinds);
             Collections.shuffle(kinds, random);
             remaining.addAll(kinds);
+            Collections.shuffle(lasting, new Random(settings.seed() + round));
+            remaining.addAll(lasting);
         }
         ChaosFault kind = remaining.remove();
         List<ChaosFault> inner = INNER.getOrDefault(kind, List.of()).stream()
@@ -89,7 +97,7 @@ final class Schedule {
         return step(kind, nests ? step(inner.get(random.nextInt(inner.size())), null) : null);
     }
 
-    /** A round takes a minute or two, so the full restarts end within the first quarter or so. */
+    /** A round takes about three minutes, so the full restarts end within the first third or so. */
     private boolean spares() {
         return settings.duration().compareTo(LONG_RUN) >= 0
                 && round > settings.duration().dividedBy(LONG_RUN)
@@ -107,7 +115,7 @@ final class Schedule {
                 List.copyOf(candidates),
                 1 + random.nextInt((settings.nodes() - 1) / 2),
                 random.nextInt(100),
-                Duration.ofMillis(holdMillis),
+                kind.isLasting() ? LASTING : Duration.ofMillis(holdMillis),
                 spares() ? spared : null,
                 inner);
     }

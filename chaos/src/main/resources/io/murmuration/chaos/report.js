@@ -2,8 +2,8 @@
   const { timeline, faults, samples } = JSON.parse(document.getElementById("data").textContent);
   const colour = name => getComputedStyle(document.documentElement).getPropertyValue("--" + name).trim();
   const clock = seconds => Math.floor(seconds / 60) + ":" + String(Math.floor(seconds % 60)).padStart(2, "0");
-  const family = kind => ["kill", "pause", "restart"].includes(kind) ? "process"
-      : ["membership", "wipe", "snapshot"].includes(kind) ? "data" : "network";
+  const family = kind => ["kill", "pause", "restart", "dead-node", "starve"].includes(kind) ? "process"
+      : ["membership", "wipe", "snapshot", "slow-disk"].includes(kind) ? "data" : "network";
   const seconds = timeline.commands.map((_, second) => second + 0.5);
   const end = Math.max(1, seconds.length, ...faults.map(fault => fault.to));
   const LABELS = 90;

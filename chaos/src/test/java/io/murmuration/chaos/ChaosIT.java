@@ -26,6 +26,7 @@ final class ChaosIT {
 
         result.requirePassed();
         assertThat(result.explanation()).contains(kinds + " of " + kinds + " faults were applied", "verify found");
+        assertThat(result.explanation()).containsPattern("dead-node +[0-9.]+ s for commands on n");
         assertThat(Files.readString(result.report())).contains("<h1>Chaos run: passed</h1>");
         assertThat(result.report().resolveSibling("logs/n1.1.log")).content().contains("Loaded the TLS certificate");
         assertThat(ProcessHandle.current().children()).isEmpty();

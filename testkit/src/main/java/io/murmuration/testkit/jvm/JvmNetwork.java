@@ -125,6 +125,22 @@ public final class JvmNetwork {
     }
 
     /**
+     * Limits the bandwidth of one direction, replacing its previous limit. All connections share it.
+     *
+     * @param from the sender
+     * @param to the receiver, which must be another node
+     * @param bytesPerSecond at least 1
+     * @since 0.4.0
+     */
+    public void throttle(String from, String to, long bytesPerSecond) {
+        if (bytesPerSecond < 1) {
+            throw new IllegalArgumentException(
+                    "The bandwidth is " + bytesPerSecond + " bytes per second; use at least 1, or call block.");
+        }
+        rules.change(current -> current.throttle(from, to, bytesPerSecond));
+    }
+
+    /**
      * Removes all faults from and to a node. Other nodes that were {@linkplain #isolate isolated} stay so.
      *
      * @param node the node's name

@@ -1,6 +1,6 @@
 package io.murmuration.testkit.jvm;
 
-import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The nodes of a {@link JvmNetwork} and the faults between them. Nodes have ids from 1. Not thread-safe. */
 final class NetworkRules {
@@ -28,6 +29,7 @@ final class NetworkRules {
     private final Set<Integer> exempt = new HashSet<>();
     private final Set<Direction> blocked = new HashSet<>();
     private final Map<Direction, Long> delays = new HashMap<>();
+    private final Map<Direction, Bandwidth> bandwidths = new HashMap<>();
 
     int id(String node) {
         int index = nodes.indexOf(node);
@@ -45,6 +47,12 @@ final class NetworkRules {
 
     long delayNanos(int from, int to) {
         return from == to ? 0 : delays.getOrDefault(new Direction(from, to), 0L);
+    }
+
+    /** The limit that the connections of a direction share, if any. */
+    @Nullable
+    Bandwidth bandwidth(int from, int to) {
+        return bandwidths.get(new Direction(from, to));
     }
 
     boolean isExempt(int port) {
@@ -93,9 +101,14 @@ final class NetworkRules {
         all().forEach(direction -> delays.put(direction, nanos));
     }
 
+    void throttle(String from, String to, long bytesPerSecond) {
+        bandwidths.put(between(from, to), new Bandwidth(bytesPerSecond));
+    }
+
     void heal(String node) {
         int id = id(node);
         isolated.remove(id);
+        bandwidths.keySet().removeIf(direction -> direction.touches(id));
         blocked.removeIf(direction -> direction.touches(id));
         delays.keySet().removeIf(direction -> direction.touches(id));
     }
@@ -104,6 +117,7 @@ final class NetworkRules {
         isolated.clear();
         blocked.clear();
         delays.clear();
+        bandwidths.clear();
     }
 
     void exempt(int port) {
@@ -143,9 +157,14 @@ final class NetworkRules {
         for (int port : exempt) {
             out.writeInt(port);
         }
+        for (Map.Entry<Direction, Bandwidth> each : bandwidths.entrySet()) {
+            out.writeInt(each.getKey().from());
+            out.writeInt(each.getKey().to());
+            out.writeLong(each.getValue().bytesPerSecond());
+        }
     }
 
-    static NetworkRules read(DataInput in) throws IOException {
+    static NetworkRules read(DataInputStream in) throws IOException {
         NetworkRules rules = new NetworkRules();
         for (int left = in.readInt(); left > 0; left--) {
             rules.nodes.add(in.readUTF());
@@ -161,6 +180,10 @@ final class NetworkRules {
         }
         for (int left = in.readInt(); left > 0; left--) {
             rules.exempt.add(in.readInt());
+        }
+        // These have no count, so that the directory of an earlier release still opens.
+        while (in.available() > 0) {
+            rules.bandwidths.put(new Direction(in.readInt(), in.readInt()), new Bandwidth(in.readLong()));
         }
         return rules;
     }

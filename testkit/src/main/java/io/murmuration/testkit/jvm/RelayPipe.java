@@ -40,6 +40,11 @@ final class RelayPipe {
     private boolean broken;
     private boolean finished;
 
+    /** On a slow link, how many bytes may be written, and from when. */
+    private int credit;
+
+    private long creditAt;
+
     RelayPipe(SocketChannel source, SocketChannel sink, RelayRoute route) {
         this.source = source;
         this.sink = sink;
@@ -93,12 +98,22 @@ final class RelayPipe {
             return Long.MAX_VALUE;
         }
         long sentBefore = now - delay;
+        Bandwidth bandwidth = route.bandwidth(rules);
         while (!sinkFull && !chunks.isEmpty()) {
             long early = chunks.element().readAt() - sentBefore;
             if (early > 0) {
                 return early;
             }
-            write(chunks.element().bytes());
+            ByteBuffer bytes = chunks.element().bytes();
+            if (bandwidth != null && credit == 0) {
+                credit = bandwidth.turn(queued - chunks.size() * CHUNK_OVERHEAD - bytes.position());
+                creditAt = bandwidth.transmit(credit, now);
+            }
+            if (bandwidth != null && credit > 0 && creditAt - now > 0) {
+                return creditAt - now;
+            }
+            write(bytes.limit(
+                    bandwidth == null ? bytes.capacity() : Math.min(bytes.capacity(), bytes.position() + credit)));
         }
         // As in TCP, a reset does not wait for a receiver that has stopped reading.
         resetDue = sourceFailed && failedAt - sentBefore <= 0;
@@ -111,10 +126,10 @@ final class RelayPipe {
                 sink.shutdownOutput();
                 finished = true;
             } else {
-                sink.write(bytes);
+                credit = Math.max(0, credit - sink.write(bytes));
             }
             sinkFull = bytes.hasRemaining();
-            if (!sinkFull) {
+            if (bytes.position() == bytes.capacity()) {
                 chunks.remove();
                 queued -= bytes.capacity() + CHUNK_OVERHEAD;
             }

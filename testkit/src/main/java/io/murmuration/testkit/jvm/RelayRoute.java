@@ -1,5 +1,7 @@
 package io.murmuration.testkit.jvm;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One direction of a relayed connection.
  *
@@ -18,5 +20,10 @@ record RelayRoute(int from, int to, int port) {
 
     long delayNanos(NetworkRules rules) {
         return rules.isExempt(port) ? 0 : rules.delayNanos(from, to);
+    }
+
+    @Nullable
+    Bandwidth bandwidth(NetworkRules rules) {
+        return rules.isExempt(port) ? null : rules.bandwidth(from, to);
     }
 }

@@ -174,6 +174,21 @@ final class JvmNetworkIT {
     }
 
     @Test
+    void aThrottledDirectionDeliversEverythingAtItsRateUntilItIsHealed() {
+        network.throttle("a", "b", 256 << 10);
+        long start = System.nanoTime();
+        ok(a, "flood", 2);
+        ok(b, "drain", 2);
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(490));
+
+        network.throttle("a", "b", 1);
+        ok(a, "flood", 2);
+        passes(b, a);
+        network.heal();
+        ok(b, "drain", 2);
+    }
+
+    @Test
     void aPausedNodeObeysWhatChangedMeanwhile() {
         a.pause();
         CompletableFuture<String> sent = a.ask("send " + at + " 1");
