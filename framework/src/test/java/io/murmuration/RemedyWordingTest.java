@@ -16,8 +16,26 @@ final class RemedyWordingTest {
     private static final Pattern WIPES = Pattern.compile("(?i)\\b(empty|wipe|erase|delete|clear) (its|their|the|this)"
             + "( node's)? (data )?director(y|ies)|data director(y|ies) (away|aside)|murmuration erase\\\\?\"");
 
+    /** A quoted command that a node with several groups refuses, or that lacks another required argument. */
+    private static final Pattern INCOMPLETE = Pattern.compile("\\\\\"murmuration ("
+            + "(members|erase|reseed|snapshot|verify|timers|effects|recover)(?![^\\\\]*--(group|service) )"
+            + "|(erase|\\w+ discard)(?![^\\\\]*--confirm )"
+            + "|recover(?![^\\\\]*--data-dir )"
+            + "|journal \\w+\\\\)");
+
     @Test
     void noTextAdvisesWipingANodeOrErasingWithoutNamingTheGroup() throws IOException {
+        assertThat(find(WIPES))
+                .as("Name the command that erases one replica; see Remedy")
+                .isEmpty();
+    }
+
+    @Test
+    void everyQuotedCommandHasItsRequiredArguments() throws IOException {
+        assertThat(find(INCOMPLETE)).isEmpty();
+    }
+
+    private static List<String> find(Pattern wording) throws IOException {
         List<String> found = new ArrayList<>();
         int files = 0;
         for (String folder : List.of(
@@ -34,15 +52,13 @@ final class RemedyWordingTest {
                     String text = Files.readString(file)
                             .replaceAll("\"\\s*\\+ \"", "")
                             .replaceAll("\\s+", " ");
-                    WIPES.matcher(text).results().forEach(match -> found.add(file + ": " + match.group()));
+                    wording.matcher(text).results().forEach(match -> found.add(file + ": " + match.group()));
                     files++;
                 }
             }
         }
 
         assertThat(files).isGreaterThan(100);
-        assertThat(found)
-                .as("Name the command that erases one replica; see Remedy")
-                .isEmpty();
+        return found;
     }
 }

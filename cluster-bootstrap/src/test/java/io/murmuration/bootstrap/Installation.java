@@ -13,6 +13,8 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.jvm.FreePorts;
+import io.murmuration.tool.OfflineCli;
+import io.murmuration.tool.Remedies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,13 +40,19 @@ final class Installation implements AutoCloseable {
     static final Duration LONG = Duration.ofSeconds(60);
     static final List<String> ALL = List.of("n1", "n2", "n3");
     static final String GROUP = "sum";
+    private static final String TOKEN = "test-token";
 
     record Add(long amount) implements Command<Long> {}
 
     private final Path root;
     private final List<Integer> ports = FreePorts.take(ALL.size());
-    private final Map<String, ActorSystem<Void>> systems = new HashMap<>();
+    private final Map<String, ActorSystem<?>> systems = new HashMap<>();
     private final Map<String, Replica<Long>> replicas = new HashMap<>();
+
+    private final Map<String, Integer> adminPorts = new HashMap<>();
+
+    /** These would end the JVM if their ActorSystem were terminated directly. */
+    private final Map<String, MurmurationNode> withAdminApi = new HashMap<>();
 
     Installation(Path root) {
         this.root = root;
@@ -77,6 +86,17 @@ final class Installation implements AutoCloseable {
                 "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms",
                 "-Dmurmuration.bootstrap.management=off"));
         all.addAll(List.of(options));
+        if (adminPorts.containsKey(node)) {
+            all.addAll(List.of(
+                    "-Dmurmuration.bootstrap.management=on",
+                    "-Dmurmuration.admin.token=" + TOKEN,
+                    "-Dpekko.management.http.hostname=127.0.0.1",
+                    "-Dpekko.management.http.port=" + adminPorts.get(node)));
+            withAdminApi.put(
+                    node, MurmurationNode.start(application.withFallback(NodeConfig.load(all.toArray(String[]::new)))));
+            systems.put(node, withAdminApi.get(node).system());
+            return on(node);
+        }
         systems.put(
                 node,
                 ActorSystem.create(
@@ -89,6 +109,23 @@ final class Installation implements AutoCloseable {
     Replica<Long> start(String node, String... options) {
         boot(node, options);
         return startGroup(node);
+    }
+
+    /** Lets these nodes serve the admin API from their next start on. */
+    void enableAdminApi(String... nodes) {
+        Stream.of(nodes).forEach(node -> adminPorts.put(node, FreePorts.take(1).get(0)));
+    }
+
+    /** Runs a command that a message names against such a node, and requires its success. */
+    void follow(String node, String message, String beginning) throws IOException {
+        List<Object> all =
+                new ArrayList<>(List.of(Remedies.commandIn(message, beginning).split(" ")));
+        all.addAll(List.of(
+                "--url",
+                "http://127.0.0.1:" + adminPorts.get(node),
+                "--token-file",
+                Files.writeString(root.resolve("token"), TOKEN)));
+        OfflineCli.run(all.toArray()).succeeded();
     }
 
     Replica<Long> startGroup(String node) {
@@ -113,6 +150,12 @@ final class Installation implements AutoCloseable {
     }
 
     void stop(String... nodes) {
+        Stream.of(nodes)
+                .map(withAdminApi::remove)
+                .filter(Objects::nonNull)
+                .map(MurmurationNode::stop)
+                .toList()
+                .forEach(Installation::result);
         Stream.of(nodes).map(systems::get).forEach(ActorSystem::terminate);
         Stream.of(nodes).forEach(node -> result(systems.remove(node).getWhenTerminated()));
     }
@@ -121,7 +164,7 @@ final class Installation implements AutoCloseable {
         return Murmuration.get(systems.get(node));
     }
 
-    ActorSystem<Void> system(String node) {
+    ActorSystem<?> system(String node) {
         return systems.get(node);
     }
 

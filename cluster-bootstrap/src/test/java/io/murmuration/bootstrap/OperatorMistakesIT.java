@@ -49,6 +49,7 @@ class OperatorMistakesIT {
         nodes.sum("n1");
         nodes.stop("n1", "n2");
         nodes.copy("backup", "n2");
+        nodes.enableAdminApi("n2", "n3");
         nodes.start("n2");
         nodes.start("n3");
         assertThat(nodes.add("n2", 100)).as("n2 and n3 have lost a command").isEqualTo(101);
@@ -64,8 +65,7 @@ class OperatorMistakesIT {
         nodes.start("n1", "-Dmurmuration.keep-history=" + token);
         assertThat(nodes.sum("n1")).isEqualTo(11);
         for (String other : List.of("n2", "n3")) {
-            nodes.awaitFinding(other, Kind.FORKED, "n1 continues the group");
-            result(nodes.on(other).host().removeReplica(GROUP, false));
+            nodes.follow(other, nodes.awaitFinding(other, Kind.FORKED, "n1 continues the group"), "erase");
             nodes.startGroup(other);
         }
         result(nodes.replica("n1").admin().members().set(ALL, LONG));
@@ -99,10 +99,22 @@ class OperatorMistakesIT {
 
         nodes.stop("n1", "n2", "n3");
         nodes.start("n1", grown);
-        String token = token(nodes.awaitFinding("n1", Kind.OTHER_GROUP, "keeps its data"));
+        String advice = nodes.awaitFinding("n1", Kind.OTHER_GROUP, "keeps its data");
+        String token = token(advice);
         nodes.stop("n1");
+        nodes.copy("n1", "halted");
         nodes.start("n1", "--members", "n1", "-Dmurmuration.keep-history=" + token);
         assertThat(nodes.sum("n1")).isEqualTo(500);
+
+        nodes.stop("n1");
+        nodes.copy("halted", "n1");
+        nodes.enableAdminApi("n1", "n2");
+        ALL.forEach(node -> nodes.start(node, "--members", "n1", "-Dmurmuration.bootstrap-mode=never"));
+        nodes.awaitFinding("n1", Kind.OTHER_GROUP, "keeps its data");
+        nodes.follow("n1", advice, "erase");
+        nodes.startGroup("n1");
+        nodes.follow("n2", advice, "members replace");
+        assertThat(nodes.sum("n1")).isEqualTo(2);
     }
 
     @Test

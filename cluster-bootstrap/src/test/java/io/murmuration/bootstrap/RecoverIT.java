@@ -97,6 +97,7 @@ class RecoverIT {
                 .isNotEqualTo(oldId);
         assertThat(report.get("predecessor").asText()).isEqualTo(oldId);
 
+        nodes.enableAdminApi("n1");
         List<Replica<Tokens>> returned = List.of(start("n1"), start("n2"));
         for (Replica<Tokens> replica : returned) {
             await(() -> assertThat(status(replica).role()).isEqualTo("superseded"));
@@ -105,7 +106,7 @@ class RecoverIT {
         assertThat(failure(survivor.admin().members().set(Set.of("n1", "n3"), LONG)))
                 .hasMessageContaining("n1 belongs to another group");
 
-        result(nodes.on("n1").host().removeReplica(GROUP, false));
+        nodes.follow("n1", status(returned.get(0)).problem(), "erase");
         Replica<Tokens> reused = nodes.on("n1").start(Tokens.group());
         result(survivor.admin().members().set(Set.of("n1", "n3"), LONG));
         assertThat(read(reused))

@@ -116,10 +116,22 @@ class RestoreIT {
         nodes.stop("n1", "n2");
         nodes.copy("n1-kept", "n1");
         nodes.copy("n2-kept", "n2");
+        nodes.enableAdminApi("n1");
         nodes.wipe("n3");
         List<Replica<Tokens>> restarted = ALL.stream().map(this::start).toList();
         result(restarted.get(0).admin().members().set(Set.copyOf(ALL), LONG));
         assertThat(read(restarted.get(2))).isEqualTo(continued);
+        replacesAMemberThatIsRestoredAgain(file, continued);
+    }
+
+    private void replacesAMemberThatIsRestoredAgain(Path file, Tokens expected) throws IOException {
+        nodes.stop("n2");
+        nodes.wipe("n2");
+        restore(file, "n2", "n1,n2").succeeded();
+        Replica<Tokens> again = start("n2");
+        await(() -> assertThat(status(again).problem()).contains("has already started from this backup"));
+        nodes.follow("n1", status(again).problem(), "members replace");
+        assertThat(read(again)).isEqualTo(expected);
     }
 
     @Test
@@ -134,7 +146,8 @@ class RestoreIT {
         restore(file, "n2", "n1,n2").succeeded();
         Replica<Tokens> restored = start("n2", "--members", "n1,n2");
         Replica<Tokens> empty = start("n1", "--members", "n1,n2");
-        await(() -> assertThat(status(empty).problem()).contains("a backup was restored on n2"));
+        await(() -> assertThat(status(empty).problem())
+                .contains("a backup was restored on n2", "needs a new data directory"));
         nodes.stop("n1");
 
         nodes.wipe("n1");

@@ -90,11 +90,15 @@ final class AdminCommandsIT {
     private void findsAndReseedsTheMemberThatDiffers(Replica<Long> first) {
         factorOfN3.set(2);
         result(first.ask(new AdminNodes.Add(1), AdminNodes.LONG));
-        assertThat(nodes.run("n2", "verify").exits(1).out()).contains("the state of n3 differs");
+        String verdict = nodes.run("n2", "verify").exits(1).out();
+        assertThat(verdict).contains("the state of n3 differs");
 
         factorOfN3.set(1);
-        nodes.run("n3", "reseed").exits(0);
-        assertThat(nodes.run("n2", "verify --json").exits(0).json().path("hashes"))
+        String reseeded = nodes.follow("n3", verdict, "reseed").exits(0).out();
+        assertThat(nodes.run("n2", Remedies.commandIn(reseeded, "verify"), "--json")
+                        .exits(0)
+                        .json()
+                        .path("hashes"))
                 .hasSize(3);
     }
 
@@ -102,8 +106,8 @@ final class AdminCommandsIT {
         start("n4", "-Dmurmuration.bootstrap-mode=never").start(counter("sums"));
         assertThat(nodes.run("n4", "status").exits(1).out()).contains("n4");
         assertThat(nodes.run("n4,n1", "members add n4").exits(0).out()).contains("n1,n2,n3,n4");
-        nodes.run("n3", "erase --confirm sums").exits(1);
-        assertThat(nodes.run("n1", "members remove n3").exits(0).out()).contains("n1,n2,n4");
+        String refusal = nodes.run("n3", "erase --confirm sums").exits(1).err();
+        assertThat(nodes.follow("n1", refusal, "members remove").exits(0).out()).contains("n1,n2,n4");
         await().atMost(AdminNodes.LONG)
                 .until(() -> nodes.run("n3", "erase --confirm sums").code() == 0);
         assertThat(nodes.run("n3", "status").exits(1).out()).contains("has not started any group");

@@ -1,6 +1,7 @@
 package io.murmuration.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Group;
 import io.murmuration.bootstrap.MurmurationNode;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -104,6 +106,24 @@ final class AdminNodes implements AutoCloseable {
         all.addAll(List.of(more));
         all.addAll(List.of("--url", url(names), "--token-file", tokenFile()));
         return CommandRun.of(all.toArray());
+    }
+
+    /** Runs a command that a message names against these nodes; see {@link Remedies#commandIn}. */
+    CommandRun follow(String names, String message, String beginning, Object... values) {
+        return run(names, Remedies.commandIn(message, beginning, values));
+    }
+
+    /** Waits until these nodes explain something with this text, and returns its line. */
+    String awaitFinding(String names, String text) {
+        return await().atMost(LONG)
+                .until(
+                        () -> run(names, "explain")
+                                .out()
+                                .lines()
+                                .filter(line -> line.contains(text))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
     }
 
     static <T> T result(CompletionStage<T> stage) {

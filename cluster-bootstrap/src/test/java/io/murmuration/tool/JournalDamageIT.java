@@ -158,6 +158,8 @@ final class JournalDamageIT {
                 .anyMatch(damage -> damage.path("file").asText().equals(file.toString())
                         && damage.path("offset").isIntegralNumber()
                         && damage.path("finding").asText().contains(words));
+        String hint = OfflineCli.run("journal", "dump", of, "--group", "sum").err();
+        assertThat(Remedies.followOffline(hint, "journal verify").out()).isEqualTo(text.out);
         NavigableSet<Long> whole = dumped(folder);
         NavigableSet<Long> lost = new TreeSet<>();
         for (JsonNode part : json.path("lost")) {

@@ -30,6 +30,12 @@ final class LostMajorityTest {
             CommandRun replace = nodes.run("n1,n2", "members replace n1 --timeout 1s");
 
             assertThat(replace.exits(1).err()).contains("Nothing was done", "murmuration recover");
+            assertThat(nodes.follow("n1,n2", replace.err(), "explain").out()).contains("NO_LEADER");
+            List.of("n1", "n2").forEach(nodes::stop);
+            assertThat(Remedies.followOffline(replace.err(), "recover", root.resolve("n2"))
+                            .succeeded()
+                            .out())
+                    .contains("Kept:", "--confirm sums");
         }
     }
 }

@@ -204,7 +204,8 @@ final class PendingWorkIT {
         nodes.run("n2", "timers retry b --group aside").exits(0);
         eventually(() -> assertThat(json("n2", "timers --group aside").findValuesAsText("id"))
                 .containsExactlyInAnyOrder("a", "c"));
-        nodes.run("n2", "timers retry --all --group aside").exits(0);
+        nodes.follow("n2", nodes.awaitFinding("n2", "Timers are set aside"), "timers retry")
+                .exits(0);
         eventually(() -> assertThat(result(replica.<Long>read(fired -> fired))).isEqualTo(3L));
     }
 
@@ -232,7 +233,10 @@ final class PendingWorkIT {
                 .contains(ids.get(0));
         nodes.run("n2", "effects retry --group mail", ids.get(0)).exits(0);
         awaitAttempts("2", "0");
-        nodes.run("n2", "effects discard --group mail --confirm mail", ids.get(0))
+        String withoutId =
+                nodes.run("n2", "effects discard --group mail").exits(2).err();
+        assertThat(nodes.follow("n2", withoutId, "effects").exits(0).out()).contains(ids);
+        nodes.follow("n2", nodes.awaitFinding("n1", ids.get(0)), "effects discard")
                 .exits(0);
         awaitAttempts("1");
     }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,14 +49,18 @@ final class RecoveredTwiceIT {
         return nodes.start(name, options).start(counter("sums"));
     }
 
-    private void recoverOnN2AndN3() {
+    /** Returns what the recovery on n3 has printed. */
+    private String recoverOnN2AndN3() {
         List.of("n1", "n2", "n3").forEach(this::start);
         nodes.run("n1,n2,n3", "status --wait").exits(0);
         List.of("n1", "n2", "n3").forEach(nodes::stop);
+        String printed = "";
         for (String node : List.of("n2", "n3")) {
-            CommandRun.of("recover", "--data-dir", root.resolve(node), "--group=sums", "--confirm=sums")
-                    .exits(0);
+            printed = CommandRun.of("recover", "--data-dir", root.resolve(node), "--group=sums", "--confirm=sums")
+                    .exits(0)
+                    .out();
         }
+        return printed;
     }
 
     private String awaitFinding(String node, String text) {
@@ -78,18 +83,37 @@ final class RecoveredTwiceIT {
 
         nodes.stop("n2");
         Replica<Long> kept = start("n2", SHORT_TIMEOUT, "-Dmurmuration.keep-history=" + token.group(1));
-        awaitFinding("n3", "That group may be serving");
+        String advice = awaitFinding("n3", "That group may be serving");
         Long sum = result(kept.read(state -> state));
         assertThat(sum).isZero();
-        assertThat(nodes.run("n2,n3", "status").exits(1).out()).contains("different groups of this name");
+        assertThat(nodes.follow("n2,n3", advice, "status").exits(1).out()).contains("different groups of this name");
 
         nodes.stop("n2");
         await().during(Duration.ofSeconds(10))
                 .atMost(LONG)
                 .until(() -> nodes.run("n3", "explain").out().contains("OTHER_GROUP: n2"));
         nodes.run("n3", "dismiss n1").exits(1);
-        assertThat(nodes.run("n3", "dismiss n2").exits(0).out()).contains("sums/n3: dismissed");
+        assertThat(nodes.follow("n3", advice, "dismiss").exits(0).out()).contains("sums/n3: dismissed");
         nodes.run("n3", "explain").exits(0);
+    }
+
+    @Test
+    void theShorterHistoryIsErasedAndItsNodeAdded() {
+        String nextSteps = recoverOnN2AndN3();
+        Replica<Long> longer = start("n3", SHORT_TIMEOUT);
+        IntStream.range(0, 10).forEach(command -> result(longer.ask(new AdminNodes.Add(1), LONG)));
+        start("n2", SHORT_TIMEOUT);
+        String erase = Remedies.commandIn(awaitFinding("n2", "recovered twice"), "erase");
+        assertThat(Remedies.commandIn(awaitFinding("n3", "That replica has halted"), "erase"))
+                .isEqualTo(erase)
+                .isEqualTo(Remedies.commandIn(nextSteps, "erase"));
+
+        nodes.run("n2", erase).exits(0);
+        nodes.stop("n2");
+        Replica<Long> added = start("n2", SHORT_TIMEOUT, "-Dmurmuration.bootstrap-mode=never");
+        nodes.follow("n3", nextSteps, "members add", "n2").exits(0);
+
+        assertThat(result(added.<Long>read(sum -> sum))).isEqualTo(10);
     }
 
     @Test

@@ -76,7 +76,8 @@ final class ShardedRecoveryIT {
     }
 
     private void erase(String group) {
-        nodes.run("n2", "erase --group " + group + " --confirm " + group).exits(0);
+        nodes.follow("n2", nodes.run("n2", "explain --group", group).out(), "erase")
+                .exits(0);
     }
 
     private Replica<?> replica(String node, String group) {

@@ -51,6 +51,11 @@ final class ShardedServiceIT {
 
     private AdminNodes nodes;
 
+    // Messages whose remedies later steps follow.
+    private String drainRefusal;
+    private String removalRefusal;
+    private String drained;
+
     @Test
     void growsAndDrainsWithoutANodeBecomingUnready() throws Exception {
         try (AdminNodes started = new AdminNodes(root, "n1,n2,n3")) {
@@ -102,14 +107,14 @@ final class ShardedServiceIT {
     }
 
     private void declinesWhatThePlacementCannotAllow() {
-        assertThat(nodes.run("n1", "drain").exits(1).err()).contains("--leaders-only");
+        drainRefusal = nodes.run("n1", "drain").exits(1).err();
         assertThat(nodes.run("n1", "status").out()).doesNotContain("drained");
-        assertThat(nodes.run("n1", "drain --node n9").exits(1).err()).contains("murmuration shards");
+        String unknown = nodes.run("n1", "drain --node n9").exits(1).err();
+        assertThat(nodes.follow("n1", unknown, "shards").out()).contains("n1", "n2", "n3");
         assertThat(nodes.run("n1", "shards --service nope").exits(2).err()).contains("[sums]");
-        assertThat(nodes.run("n1", "members remove n2 --group sums-0-of-4")
-                        .exits(1)
-                        .err())
-                .contains("murmuration drain");
+        removalRefusal = nodes.run("n1", "members remove n2 --group sums-0-of-4")
+                .exits(1)
+                .err();
         nodes.run("n1", "delete-group --group sums-placement --confirm sums-placement")
                 .exits(1);
         assertThat(nodes.run("n1", "transfer --group sums-0-of-4").exits(0).err())
@@ -145,7 +150,7 @@ final class ShardedServiceIT {
     }
 
     private void movesOnlyLeaderships() {
-        nodes.run("n2", "drain --leaders-only").exits(0);
+        nodes.follow("n2", drainRefusal, "drain").exits(0);
         JsonNode status = nodes.run("n2", "status --json").json();
         assertThat(status.findValuesAsText("role")).hasSize(6).doesNotContain("leader");
         nodes.run("n2", "drain --cancel").exits(0);
@@ -155,6 +160,7 @@ final class ShardedServiceIT {
         whileAllStayReady(() -> {
             CommandRun run = nodes.run("n1", "drain").exits(0);
             assertThat(run.out()).contains("plain: moved to", "n1 has no replicas", "n1 is drained");
+            drained = run.out();
             return run;
         });
 
@@ -164,10 +170,12 @@ final class ShardedServiceIT {
     }
 
     private void drainsANodeThatIsDown() {
-        nodes.run("n2", "drain --node n1 --cancel").exits(0);
+        nodes.follow("n2", drained, "drain").exits(0);
         nodes.stop("n4");
 
-        JsonNode result = nodes.run("n4,n2", "drain --node n4 --json").exits(0).json();
+        JsonNode result = nodes.run("n4,n2", Remedies.commandIn(removalRefusal, "drain", "n4"), "--json")
+                .exits(0)
+                .json();
 
         assertThat(result.at("/services/0/replicas").asText()).isEqualTo("0");
         MurmurationNode n4 = start("n4", "a");

@@ -4,7 +4,7 @@ import static io.murmuration.tool.AdminNodes.LONG;
 import static io.murmuration.tool.AdminNodes.counter;
 import static io.murmuration.tool.AdminNodes.result;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Murmuration;
@@ -62,10 +62,10 @@ final class ShortenedJournalIT {
             nodes.start("n1").start(counter("a"));
             nodes.stop("n2");
             shorten(root.resolve("n2"), 0.5);
-            assertRefused(nodes, "n2");
+            String refusal = assertRefused(nodes, "n2");
             Files.move(root.resolve("n2"), root.resolve("n2.old"));
             Replica<Long> replaced = nodes.start("n2", NEVER).start(counter("a"));
-            nodes.run("n1,n3", "members replace n2 --group a").exits(0);
+            nodes.follow("n1,n3", refusal, "members replace", "n2", "a").exits(0);
             assertThat(sum(replaced)).isEqualTo(210);
         }
     }
@@ -87,16 +87,23 @@ final class ShortenedJournalIT {
             }
             Path segment = shorten(directory, how.equals("emptied") ? 0 : 0.5);
             if (how.equals("emptied")) {
-                assertThat(recover("--group=a", "--confirm=a").exits(1).err()).contains("move that segment");
+                String corrupt = recover("--group=a", "--confirm=a").exits(1).err();
+                assertThat(corrupt).contains("move that segment");
+                assertThat(Remedies.followOffline(corrupt, "journal verify").out())
+                        .contains("damaged: ");
                 Files.move(segment, root.resolve("segment"));
             }
-            assertRefused(nodes, "n1");
+            String refusal = assertRefused(nodes, "n1");
 
             if (how.equals("restored")) {
                 Files.move(directory, root.resolve("old"));
                 CommandRun.of("restore", root.resolve("backup"), "--data-dir", directory, "--node=n1", "--members=n1")
                         .exits(0);
             } else {
+                assertThat(Remedies.followOffline(refusal, "recover", directory, "a")
+                                .succeeded()
+                                .out())
+                        .contains("--confirm a");
                 assertThat(recover("--group=a", "--confirm=a").exits(0).out())
                         .contains("even acknowledged ones", "Start n1");
             }
@@ -122,14 +129,19 @@ final class ShortenedJournalIT {
             shorten(root.resolve("n1"), 0.7);
 
             assertThat(recover("--group=own", "--confirm=own").exits(1).out()).contains("n1 cannot start yet");
-            assertRefused(nodes, "n1");
-            recover("--group=own", "--confirm=own", "--erase-others").exits(0);
+            assertThat(Remedies.followOffline(assertRefused(nodes, "n1"), "recover", "own")
+                            .succeeded()
+                            .out())
+                    .contains("to be recovered or erased: a");
+            String erasure = recover("--group=own", "--confirm=own", "--erase-others")
+                    .exits(0)
+                    .out();
 
             MurmurationNode node = nodes.start("n1", NEVER);
             assertThat(sum(node.start(counter("own")))).isEqualTo(3);
             Replica<Long> erased = node.start(counter("a"));
             await().atMost(LONG).until(() -> result(erased.status()).role().equals("waiting"));
-            nodes.run("n2,n3", "members replace n1 --group a").exits(0);
+            nodes.follow("n2,n3", erasure, "members replace", "a").exits(0);
             assertThat(sum(erased)).isEqualTo(100);
         }
     }
@@ -173,13 +185,38 @@ final class ShortenedJournalIT {
         }
     }
 
-    private void assertRefused(AdminNodes nodes, String node) {
-        assertThatThrownBy(() -> nodes.start(node)).hasMessageContainingAll("has lost its end", "--accept-loss");
+    @Test
+    void aShardedServiceThatReplacesNothingByItselfNamesTheCommand() throws IOException {
+        ShardedGroup<Long> sums = ShardedGroup.of(
+                "sums", counter("any").machine(), AdminNodes.Add.class, add -> "key", ShardSettings.ofShards(1));
+        String manual = "-Dmurmuration.replace-lost=manual";
+        try (AdminNodes nodes = new AdminNodes(root, "n1,n2,n3")) {
+            ALL.forEach(node -> nodes.start(node, nodes.seedOption(), manual).start(sums));
+            nodes.run("n1", "shards --wait").exits(0);
+            nodes.run("n1,n2,n3", "status --wait").exits(0);
+            nodes.stop("n3");
+            Files.move(root.resolve("n3"), root.resolve("n3.old"));
+            nodes.start("n3", nodes.seedOption(), manual, NEVER).start(sums);
+
+            String advice = await().atMost(LONG)
+                    .until(() -> nodes.run("n1", "shards").out(), out -> out.contains("have lost their data"));
+            for (String group : List.of(sums.groupName(0), sums.placementGroup())) {
+                nodes.follow("n1,n2", advice, "members replace", "n3", group).exits(0);
+            }
+
+            nodes.run("n1", "shards --wait --timeout 50s").exits(0);
+        }
+    }
+
+    private String assertRefused(AdminNodes nodes, String node) {
+        Throwable refusal = catchThrowable(() -> nodes.start(node));
+        assertThat(refusal).hasMessageContainingAll("has lost its end", "--accept-loss");
         assertThat(CommandRun.of("journal", "verify", root.resolve(node))
                         .exits(1)
                         .out())
                 .contains("has lost its end")
                 .doesNotContain("harmless");
+        return refusal.getMessage();
     }
 
     private CommandRun recover(String... options) {

@@ -49,7 +49,9 @@ final class UnreadableEntityIT {
             await().atMost(LONG).until(() -> nodes.run("n3", "explain").out().contains("(count 1, first \"c\")"));
             nodes.run("n3", "status --wait").exits(0);
 
-            assertThat(nodes.run(ALL, "ok-to-stop n2").exits(1).out()).contains("First roll n3 back");
+            String refusal = nodes.run(ALL, "ok-to-stop n2").exits(1).out();
+            assertThat(refusal).contains("First roll n3 back");
+            assertThat(nodes.follow(ALL, refusal, "explain").exits(1).out()).contains("not an address");
             assertFails(old.visit("c", "none"));
             servesAllButTheEntity(upgraded);
             snapshotOnN3(nodes);

@@ -122,7 +122,8 @@ public final class DrainCommand extends RemoteCommand {
         String name = service.path("service").asText() + ": ";
         String state = service.path("state").asText();
         if (!service.path("why").isTextual()) {
-            return name + node + " has no replicas, and receives none until \"drain --cancel\", even after a restart."
+            return name + node + " has no replicas, and receives none until \"murmuration drain --node " + node
+                    + " --cancel\", even after a restart."
                     + (state.equals("DRAINED") ? "" : " It is down, and erases its old data if it returns.");
         }
         return name + "replicas left: " + service.path("replicas").asInt() + ". "

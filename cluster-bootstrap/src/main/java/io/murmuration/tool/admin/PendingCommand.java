@@ -96,7 +96,8 @@ abstract class PendingCommand extends RemoteCommand {
         } else if (action == Action.LIST && id != null) {
             throw CommandException.unusable(command + " takes no ID.");
         } else if (action != Action.LIST && id == null && !all()) {
-            throw CommandException.unusable(command + " takes an ID. \"murmuration " + noun + "s\" lists them.");
+            throw CommandException.unusable(command + " takes an ID. \"murmuration " + noun + "s"
+                    + group().map(" --group "::concat).orElse("") + "\" lists them.");
         } else if (action != Action.LIST && (limit != null || after != null)) {
             throw CommandException.unusable(command + " takes neither --limit nor --after.");
         }

@@ -24,7 +24,7 @@ public final class ReseedCommand extends RemoteCommand {
         Target target = locate(List.of(onlyNode()));
         ObjectNode result = change(target.node(), target.path("reseed"), Output.object());
         output.line(
-                "%s has another member's state of group %s. Check it with \"murmuration verify\".",
+                "%s has another member's state of group %s. Check it with \"murmuration verify --group %2$s\".",
                 result.path("node").asText(), target.group());
         output.document(result);
         return ExitCodes.FINE;

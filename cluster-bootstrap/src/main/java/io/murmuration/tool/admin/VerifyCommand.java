@@ -43,12 +43,13 @@ public final class VerifyCommand extends RemoteCommand {
         output.table(rows);
         result.path("unanswered").forEachEntry((node, why) -> output.line("%s: %s", node, why.asText()));
         output.line(
-                "Group %s at index %d: %s", target.group(), result.path("index").asLong(), verdict(result));
+                "Group %s at index %d: %s",
+                target.group(), result.path("index").asLong(), verdict(result, target.group()));
         output.document(result);
         return result.path("consistent").asBoolean() ? ExitCodes.FINE : ExitCodes.PROBLEM;
     }
 
-    private static String verdict(ObjectNode result) {
+    private static String verdict(ObjectNode result, String group) {
         JsonNode differing = result.path("differing");
         if (result.path("consistent").asBoolean()) {
             return "all members have the same state.";
@@ -58,7 +59,8 @@ public final class VerifyCommand extends RemoteCommand {
             return "the states of " + names(differing) + " differ, and none has a majority.";
         }
         return "the state of " + names(differing) + " differs from the majority's. Fix the cause, then run"
-                + " \"murmuration reseed\" with the URL of each node that differs. During a migration, finish"
+                + " \"murmuration reseed --group " + group
+                + "\" with the URL of each node that differs. During a migration, finish"
                 + " the upgrade and verify again instead.";
     }
 }

@@ -182,7 +182,8 @@ public final class JournalCommand implements Runnable {
         }
         boolean damaged = doubt != null || !inspection.damages().isEmpty();
         if (damaged) {
-            err().println("The data directory is corrupt; run \"murmuration journal verify\" for details.");
+            err().println("The data directory is corrupt; run \"murmuration journal verify " + inspection.folder()
+                    + "\" for details.");
         }
         return damaged ? ExitCodes.PROBLEM : ExitCodes.FINE;
     }

@@ -50,7 +50,7 @@ final class TextReport {
                     + "; " + count(facts.bytes(), "byte") + " read, and every checksum is valid.");
             if (facts.hasCheckpoints()) {
                 out.println("The entities in RocksDB checkpoints were not read. A node verifies their checksums, and"
-                        + " \"murmuration verify\" makes it read them all.");
+                        + " \"murmuration verify --group NAME\" makes it read them all.");
             }
         }
     }

@@ -27,7 +27,8 @@ final class LossOptions {
         for (Damage damage : inspection.damages()) {
             if (!damage.file().endsWith(".snapshot") && !damage.equals(lostEnd)) {
                 throw Survivor.refusal(damage.file() + " is corrupt: " + damage.finding()
-                        + " Run murmuration journal verify for details." + Survivor.ALTERNATIVES
+                        + " Run \"murmuration journal verify " + inspection.folder() + "\" for details."
+                        + Survivor.ALTERNATIVES
                         + (accept && damage.file().endsWith(".wal")
                                 ? " As a last resort, move that segment and all later ones elsewhere, and"
                                         + " repeat this command, which gives up their records."

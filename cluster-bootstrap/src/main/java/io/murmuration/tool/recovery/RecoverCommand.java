@@ -142,8 +142,9 @@ public final class RecoverCommand implements Callable<Integer> {
         return RestoreCommand.SHARDED.matcher(name).matches()
                 ? "Keep the data directories of the other nodes, which hold other groups. A sharded service adds the"
                         + " missing replicas by itself. If an old member returns, run \"" + erase + "\" with its URL."
-                : "Then start the other nodes, and add them with murmuration members. If one still holds the old group,"
-                        + " first run \"" + erase + "\" with its URL, and restart it.";
+                : "Then start the other nodes, and add them with \"murmuration members add NODE --group " + name
+                        + "\". If one still holds the old group," + " first run \"" + erase
+                        + "\" with its URL, and restart it.";
     }
 
     private ObjectNode describe(Survivor survivor, EntryId start, boolean lostEnd) {

@@ -73,8 +73,8 @@ final class SurvivorPlans {
             return JSON.treeToValue(tree, Plan.class);
         } catch (IOException e) {
             String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-            throw refusal(file + " cannot be read as a plan (" + why + "). Save the output of murmuration recover"
-                    + " --service NAME --lost NODES --json in it.");
+            throw refusal(file + " cannot be read as a plan (" + why + "). Save the output of \"murmuration recover"
+                    + " --data-dir DIR --service NAME --lost NODES --json\" in it.");
         }
     }
 

@@ -31,7 +31,7 @@ final class BootstrapReporter {
         // A placed group often returns to a node, under an incarnation that lagging members do not know yet. A node
         // that has really lost its disk reports that itself.
         if (!core.isPlaced()) {
-            host.logOnce(core.stranger(from).orElse(null), true);
+            host.logOnce(Remedy.namedOrNull(core.stranger(from).orElse(null), group), true);
         }
         reportObstacle(joined);
         if (rpc instanceof FoundingRpc.GroupExists known

@@ -9,6 +9,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.text.Remedy;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +141,7 @@ public final class Erasure {
     public static IllegalStateException stillMember(String group, String node) {
         return new IllegalStateException("According to its data, " + node + " is a member of group " + group
                 + ", which relies on it. Call admin().members().remove(\"" + node
-                + "\") first, or run \"murmuration members"
-                + " remove " + node + "\", or delete the group.");
+                + "\") first, or run " + Remedy.command("members remove " + node, group)
+                + ", or delete the group. In a sharded service, drain the node instead.");
     }
 }

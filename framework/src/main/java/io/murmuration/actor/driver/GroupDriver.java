@@ -17,6 +17,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.ReplicaMetadata;
+import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.time.Deadline;
@@ -235,7 +236,7 @@ public final class GroupDriver implements Bootstrap.Port {
         } else if (rpc instanceof FoundingRpc.GroupExists known) {
             host.toLog(new LogMessage.ForeignNode(from.node(), known.group()));
         } else if (rpc instanceof FoundingRpc.HoldsBackup backup) {
-            host.toLog(new LogMessage.ForeignNode(from.node(), new UUID(backup.origin(), 0)));
+            host.toLog(new LogMessage.ForeignNode(from.node(), RestorePoint.unstartedId(backup.origin())));
         }
     }
 

@@ -17,6 +17,7 @@ import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,7 +84,7 @@ final class LeaderTasksDriver implements LeaderPort {
 
     private void warnOf(UnreadableValues.Counts unreadable) {
         if (unreadable.total() > 0) {
-            host.log().warn("[{} machine] {}", replica.label(), unreadable.sentence());
+            host.log().warn("[{} machine] {}", replica.label(), Remedy.named(unreadable.sentence(), replica.group()));
         }
     }
 

@@ -29,6 +29,7 @@ import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.model.text.Remedy;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -354,7 +355,7 @@ public final class MachineDriver implements Port {
 
     @Override
     public void warn(String sentence) {
-        host.log().warn("[{} machine] {}", replica.label(), sentence);
+        host.log().warn("[{} machine] {}", replica.label(), Remedy.named(sentence, replica.group()));
     }
 
     @Override

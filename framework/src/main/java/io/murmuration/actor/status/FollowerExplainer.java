@@ -148,7 +148,7 @@ record FollowerExplainer(
         }
         return switch (follower.replicationState()) {
             case LACKS ->
-                ". It cannot catch up until this node has a snapshot; run \"murmuration snapshot\" or"
+                ". It cannot catch up until this node has a snapshot; run " + Remedy.command("snapshot") + " or"
                         + " call admin().requestSnapshot() on this node.";
             case OFFERED -> ". Check that node's log output for the reason.";
             case PULLS -> ". Wait; if it takes too long, check the network and its disk.";

@@ -9,6 +9,7 @@ import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.core.model.text.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -39,11 +40,12 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                     Locale.ROOT,
                     "Timers are set aside, because a leader could not read or apply their commands (count %,d,"
                             + " first %s, type %s): %s. Deploy a release that can, and run"
-                            + " \"murmuration timers retry --all\". Or discard them.",
+                            + " %s. Or discard them.",
                     blocked.setAside(),
                     Printable.quoted(ManagedState.Timer.idOf(first.key())),
                     Printable.of(first.command().manifest(), TEXT_CHARS_MAX),
-                    Printable.of(aside.why().replaceFirst("\\.$", ""), TEXT_CHARS_MAX));
+                    Printable.of(aside.why().replaceFirst("\\.$", ""), TEXT_CHARS_MAX),
+                    Remedy.command("timers retry --all"));
             findings.add(new Finding(Kind.TIMERS_SET_ASIDE, null, sentence));
         }
         return findings;
@@ -122,14 +124,15 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         return String.format(
                 Locale.ROOT,
                 "An effect is failing (key %s, type %s, id %s, attempts %,d): %s%s It is retried, and"
-                        + " later effects of its key wait. Repair its receiver, or run \"murmuration effects discard\""
-                        + " with its id. Failing effects: %,d of %,d pending.",
+                        + " later effects of its key wait. Repair its receiver, or run %s."
+                        + " Failing effects: %,d of %,d pending.",
                 Printable.quoted(effect.key()),
                 Printable.of(effect.type(), TEXT_CHARS_MAX),
                 effect.id(),
                 effect.attempts(),
                 error,
                 error.endsWith(".") ? "" : ".",
+                Remedy.discardEffect(effect.id()),
                 view.delivering().failing(),
                 view.effects());
     }

@@ -4,6 +4,7 @@ import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
+import io.murmuration.core.model.text.Remedy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -193,7 +194,8 @@ final class DivergenceDetector {
                 values(round),
                 "It stops because its state differs from the group's. Check the folds for clocks, randomness and the"
                         + " iteration order of hash collections. Deploy the fix, then call admin().reseed() on this"
-                        + " replica, or run \"murmuration reseed\", to copy another member's state. If the folds are"
+                        + " replica, or run " + Remedy.command("reseed", group)
+                        + ", to copy another member's state. If the folds are"
                         + " deterministic, check this node's memory and disk.");
         return new Diverged(index, sentence);
     }

@@ -4,6 +4,7 @@ import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.StoreRecord.ResultsNoted;
 import io.murmuration.core.model.StoreRecord.StateNoted;
 import io.murmuration.core.model.ValueDigests;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.spi.Relayed;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
@@ -142,9 +143,11 @@ final class ReplayCheck {
                         + " machine version, or is not deterministic, so this replica stops and keeps its data. Deploy"
                         + " the release that applied these entries, or one that keeps their behavior and makes the"
                         + " change under a new machine version. If another member is running with the right state, you"
-                        + " can copy that with \"murmuration reseed\" instead. To accept that acknowledged results"
+                        + " can copy that with " + Remedy.command("reseed", group)
+                        + " instead. To accept that acknowledged results"
                         + " change, restart with " + ReplayOverride.KEY + " = [\""
-                        + new ReplayOverride(group, first, last) + "\"], and then run \"murmuration verify\".");
+                        + new ReplayOverride(group, first, last) + "\"], and then run "
+                        + Remedy.command("verify", group) + ".");
     }
 
     /** How many folds have been compared. */

@@ -7,6 +7,7 @@ import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.StoreRecord.ResultsNoted;
 import io.murmuration.core.model.StoreRecord.StateNoted;
 import io.murmuration.core.model.ValueDigests;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.Applied;
 import java.util.List;
 import java.util.Objects;
@@ -113,7 +114,7 @@ public final class ResultTracker {
             trigger.want();
             notices.add(new Effect.Warn("Entries up to " + index + " were replayed with changed results, as "
                     + ReplayOverride.KEY + " allows. A snapshot now makes that permanent. Remove the setting"
-                    + " afterwards, and run \"murmuration verify\"."));
+                    + " afterwards, and run " + Remedy.command("verify") + "."));
         }
         return changed;
     }

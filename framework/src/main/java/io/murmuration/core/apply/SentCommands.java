@@ -2,6 +2,7 @@ package io.murmuration.core.apply;
 
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
@@ -73,7 +74,8 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
         return "A fold has sent " + excess + ". "
                 + (codec.encodeForLog(effect).exact().size() <= BYTES_MAX
                         ? "Raise that setting on all nodes."
-                        : "It can never be delivered. Discard it with \"murmuration effects discard\", and make its"
+                        : "It can never be delivered. Discard it with "
+                                + Remedy.named(Remedy.discardEffect("ID"), "NAME") + ", and make its"
                                 + " change with smaller commands.");
     }
 

@@ -75,7 +75,7 @@ final class BootstrapMessages {
     }
 
     private static String orRun(String node) {
-        return " The command for that is \"murmuration members replace " + node + "\". It needs a leader;"
+        return " The command for that is " + Remedy.command("members replace " + node) + ". It needs a leader;"
                 + " without one, run explain on the other members.";
     }
 
@@ -102,14 +102,15 @@ final class BootstrapMessages {
         return halted
                 ? " That replica has halted and keeps its data. Once you no longer need it, " + Remedy.erase(node) + "."
                         + Remedy.thenAdd()
-                : " That group may be serving: compare both with \"murmuration status\". If it is gone or harmless, run"
-                        + " \"murmuration dismiss " + node + "\".";
+                : " That group may be serving: compare both with " + Remedy.command("status")
+                        + ". If it is gone or harmless, run " + Remedy.command("dismiss " + node) + ".";
     }
 
     static String lostMajority(List<String> emptied) {
         return String.join(", ", emptied) + (emptied.size() == 1 ? " answers" : " answer")
                 + " with an empty disk, and the other voters are no quorum. Put the old disks back if you can, which"
-                + " loses nothing. Otherwise stop the nodes, and run \"murmuration recover\" on one survivor.";
+                + " loses nothing. Otherwise stop the nodes, and run " + Remedy.command("recover --data-dir DIR")
+                + " on one survivor.";
     }
 
     static String recoveredTwice(String self, Halt.Duplicate duplicate, String token) {
@@ -168,14 +169,16 @@ final class BootstrapMessages {
 
     static String restoredBefore(String self, String node, UUID group) {
         return node + " belongs to a group that has already started from this backup (" + group
-                + "). To join it, replace"
-                + " or add " + self + " with murmuration members. To start from the backup again, stop all its members"
+                + "). To join it, run " + Remedy.command("members replace " + self) + ", or "
+                + Remedy.command("members add " + self)
+                + " if it is not a member. To start from the backup again, stop all its members"
                 + " and restore each." + NEW_DIRECTORY;
     }
 
     static String lacksBackup(String self, Collection<String> restored) {
         return self + " has no data of this group, while a backup was restored on " + String.join(", ", restored)
-                + ". If " + self + " is among its --members, stop it and run murmuration restore for it too.";
+                + ". If " + self + " is among its --members, stop it and run murmuration restore for it too."
+                + NEW_DIRECTORY;
     }
 
     static String fork(

@@ -4,6 +4,7 @@ import io.murmuration.core.model.AdminRequest.ReplaceMember;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
@@ -92,10 +93,17 @@ final class PendingMembershipChange {
         return missing().stream()
                 .filter(foreignNodes::containsKey)
                 .findFirst()
-                .map(node -> node + " belongs to another group of this name, " + foreignNodes.get(node)
-                        + ", probably because it bootstrapped its own." + Remedy.giveUp(node) + Remedy.thenAdd()
-                        + " Its murmuration.members must name members of this group.")
+                .map(node -> describeForeign(node, Objects.requireNonNull(foreignNodes.get(node)))
+                        + Remedy.thenRestart(node) + " Its murmuration.members must name members of this group.")
                 .orElse(null);
+    }
+
+    private static String describeForeign(String node, UUID group) {
+        return RestorePoint.isUnstarted(group)
+                ? node + " holds a restored backup, from which only a new group can start. To discard it, "
+                        + Remedy.forceErase(node) + "."
+                : node + " belongs to another group of this name, " + group
+                        + ", probably because it bootstrapped or restored its own." + Remedy.giveUp(node);
     }
 
     /** The final configuration. Requires that no node is missing. */

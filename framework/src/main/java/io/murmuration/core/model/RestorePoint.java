@@ -22,6 +22,16 @@ public record RestorePoint(long origin, EntryId last, List<String> nodes, int fe
         return new UUID(origin, random.getLeastSignificantBits());
     }
 
+    /** {@return what stands for the id of a group that has not started from its backup yet; no random id ends in 0} */
+    public static UUID unstartedId(long origin) {
+        return new UUID(origin, 0);
+    }
+
+    /** {@return whether this is an {@link #unstartedId}} */
+    public static boolean isUnstarted(UUID group) {
+        return group.getLeastSignificantBits() == 0;
+    }
+
     /** {@return whether a group has started here} */
     public boolean isStartOf(UUID group) {
         return group.getMostSignificantBits() == origin;

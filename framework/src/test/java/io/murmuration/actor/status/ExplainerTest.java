@@ -328,7 +328,8 @@ class ExplainerTest {
                         + " Wait");
         assertThat(situation.sentence(Kind.MEMBER_BEHIND))
                 .isEqualTo("n3 needs entries that this node no longer has, and there is no snapshot to offer. It"
-                        + " cannot catch up until this node has a snapshot; run \"murmuration snapshot\" or"
+                        + " cannot catch up until this node has a snapshot; run \"murmuration snapshot"
+                        + " --group bank\" or"
                         + " call admin().requestSnapshot() on this node.");
     }
 

@@ -232,7 +232,7 @@ class LogChangeTest {
                         Declined.class,
                         declined -> assertThat(declined.why())
                                 .contains("c belongs to another group", "may be serving", "with the URL of c")
-                                .doesNotContain("--force")
+                                .containsSubsequence("murmuration status", "Only if it is unused", "--force")
                                 .endsWith("Then retry."));
     }
 

@@ -37,7 +37,8 @@ public final class AcceptedLoss {
                 folder.resolve(FILE),
                 0,
                 "the journal has lost its end, and not every replica in it has been recovered or erased since.",
-                "Run murmuration recover with --accept-loss again, which lists the remaining groups. Do not delete"
+                "Run \"murmuration recover --data-dir " + folder + " --group NAME --accept-loss\" again,"
+                        + " which lists the remaining groups. Do not delete"
                         + " this file: their replicas would vote although they have lost data.");
     }
 

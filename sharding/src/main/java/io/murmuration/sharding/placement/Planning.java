@@ -125,8 +125,8 @@ public final class Planning {
         map.shards().values().forEach(shard -> awaitingRepair(map, shard).forEach(lost::add));
         if (!repairs && !lost.isEmpty()) {
             why = "Replicas on " + PlacementView.some(lost) + " have lost their data, and murmuration.replace-lost is"
-                    + " manual. Make sure that no other process has that name. Then run \"murmuration members replace\""
-                    + " for each of its groups, or drain the node.";
+                    + " manual. Make sure that no other process has that name. Then run \"murmuration members replace"
+                    + " NODE --group NAME\" for each of its groups, or drain the node.";
         }
         List<Proposal> first = Sizes.prefix(
                 moves, bytes, move -> 60 + Sizes.of(move.voters()) + Sizes.of(move.from()) + Sizes.of(move.to()));

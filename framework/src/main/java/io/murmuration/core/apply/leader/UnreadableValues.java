@@ -9,6 +9,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.StateMachine;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -54,8 +55,8 @@ public final class UnreadableValues {
         public String sentence() {
             return "This release cannot read stored values (timers " + timers + ", effects " + effects
                     + ", replies of idempotency keys " + replies + "), such as " + example
-                    + ". Stop the rollout. Roll back, or deploy a release that reads them. \"murmuration timers\" and"
-                    + " \"murmuration effects\" list the pending ones, and can discard them.";
+                    + ". Stop the rollout. Roll back, or deploy a release that reads them. " + Remedy.command("timers")
+                    + " and " + Remedy.command("effects") + " list the pending ones, and can discard them.";
         }
     }
 
