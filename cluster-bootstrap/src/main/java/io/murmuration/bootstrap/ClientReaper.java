@@ -9,7 +9,10 @@ import io.murmuration.sharding.Sharding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Every node runs this actor. On a client node, which has never hosted a replica or a sharded service and has either
  * a group client or no storage, it keeps a child actor as a marker. On all other nodes it probes each member for that
- * marker.
+ * marker, and keeps a child for each client that answers. A node that does not hear a client looks for that child on
+ * the others.
  */
 final class ClientReaper extends AbstractActorWithTimers {
     /** Marks a node without storage, which may die before it has answered a probe. */
@@ -49,6 +53,7 @@ final class ClientReaper extends AbstractActorWithTimers {
     private static final Logger LOG = LoggerFactory.getLogger(ClientReaper.class);
     private static final String NAME = "murmuration-clients";
     private static final String MARKER = "client-only";
+    private static final String HEARS = "hears-";
     private static final String NODE_ROLE = "murmuration-node-";
     private static final Duration TICK = Duration.ofSeconds(1);
 
@@ -62,6 +67,9 @@ final class ClientReaper extends AbstractActorWithTimers {
     private final Cluster cluster = Cluster.get(system);
     /** Null if this node removes no clients. */
     private final @Nullable ClientRemovalPolicy policy;
+
+    /** The children that stand for the clients which this node hears, by name. */
+    private final Map<String, ActorRef> heard = new HashMap<>();
 
     private @Nullable ActorRef marker;
     private boolean hosts;
@@ -150,6 +158,7 @@ final class ClientReaper extends AbstractActorWithTimers {
     }
 
     private void actAsClient() {
+        showHeard(Set.of());
         if (marker == null) {
             marker = getContext().actorOf(Props.empty(), MARKER);
         }
@@ -168,19 +177,57 @@ final class ClientReaper extends AbstractActorWithTimers {
                         new ClientRemovalPolicy.Node(id(member), member.hasRole(ROLE), unreachable.contains(member)))
                 .toList());
         for (Member member : others) {
-            system.actorSelection(member.address() + "/system/" + NAME + "/" + MARKER)
-                    .tell(new Identify(id(member)), getSelf());
+            identify(member, MARKER, id(member));
         }
+        compareClients(removal, others);
         if (!due.isEmpty() && !checking) {
             checking = true;
             checkMembers(murmuration);
         }
     }
 
+    /** Shows which clients this node hears, and asks the other nodes about the rest. */
+    private void compareClients(ClientRemovalPolicy removal, List<Member> others) {
+        List<Member> servers =
+                others.stream().filter(member -> !removal.isClient(id(member))).toList();
+        Set<String> names = new HashSet<>();
+        for (Member member : others) {
+            String name = HEARS + member.uniqueAddress().longUid();
+            if (removal.isClient(id(member)) && removal.hears(id(member))) {
+                names.add(name);
+            } else if (removal.isClient(id(member))) {
+                servers.forEach(server -> identify(server, name, HEARS + id(member)));
+            }
+        }
+        showHeard(names);
+    }
+
+    private void showHeard(Set<String> names) {
+        for (String name : Set.copyOf(heard.keySet())) {
+            if (!names.contains(name)) {
+                getContext().stop(heard.remove(name));
+            }
+        }
+        for (String name : names) {
+            // A child that is still stopping keeps its name until the next tick.
+            if (getContext().findChild(name).isEmpty()) {
+                heard.put(name, getContext().actorOf(Props.empty(), name));
+            }
+        }
+    }
+
+    private void identify(Member member, String child, String correlationId) {
+        system.actorSelection(member.address() + "/system/" + NAME + "/" + child)
+                .tell(new Identify(correlationId), getSelf());
+    }
+
     private void onAnswer(ActorIdentity answer) {
-        if (policy != null) {
-            policy.answered(
-                    String.valueOf(answer.correlationId()), answer.getActorRef().isPresent());
+        String id = String.valueOf(answer.correlationId());
+        boolean exists = answer.getActorRef().isPresent();
+        if (policy != null && !id.startsWith(HEARS)) {
+            policy.answered(id, exists);
+        } else if (policy != null && exists) {
+            policy.heardElsewhere(id.substring(HEARS.length()));
         }
     }
 

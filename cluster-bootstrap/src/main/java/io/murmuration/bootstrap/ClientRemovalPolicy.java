@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
  * ticks, so a pause of this process does not count against a client. Not thread-safe.
  *
  * <p>Time counts only while this node reaches a majority of the nodes that are not clients. Otherwise a partitioned
- * node would mark every client as down, and its gossip would stop them all once the partition heals.
+ * node would mark every client as down, and its gossip would stop them all once the partition heals. A client that
+ * another node still hears stays, because its requests are relayed.
  */
 final class ClientRemovalPolicy {
     /** A node counts as reachable for this many ticks after it answers a probe. */
@@ -33,6 +34,7 @@ final class ClientRemovalPolicy {
 
         private long ticksSinceAnswer = HEARD_TICKS;
         private long silentTicks;
+        private long ticksSinceHeardElsewhere = HEARD_TICKS;
 
         History(boolean client) {
             this.client = client;
@@ -56,6 +58,25 @@ final class ClientRemovalPolicy {
         }
     }
 
+    /** Records that another node hears this client. */
+    void heardElsewhere(String id) {
+        History history = histories.get(id);
+        if (history != null) {
+            history.ticksSinceHeardElsewhere = 0;
+        }
+    }
+
+    boolean isClient(String id) {
+        History history = histories.get(id);
+        return history != null && history.client;
+    }
+
+    /** Whether the node has answered this one recently. */
+    boolean hears(String id) {
+        History history = histories.get(id);
+        return history != null && history.ticksSinceAnswer <= HEARD_TICKS;
+    }
+
     /** Records that a group lists the node, so it is not a client, whatever it answered. */
     void isMember(String id) {
         histories.computeIfPresent(id, (key, history) -> new History(false));
@@ -69,6 +90,7 @@ final class ClientRemovalPolicy {
         for (Node node : others) {
             History history = historyOf(node);
             history.ticksSinceAnswer++;
+            history.ticksSinceHeardElsewhere++;
             if (!history.client) {
                 servers++;
                 heard += history.ticksSinceAnswer <= HEARD_TICKS ? 1 : 0;
@@ -78,7 +100,10 @@ final class ClientRemovalPolicy {
         if (2 * heard > servers) {
             for (Node node : others) {
                 History history = historyOf(node);
-                if (history.client && ++history.silentTicks > timeoutTicks && node.unreachable()) {
+                if (history.client
+                        && ++history.silentTicks > timeoutTicks
+                        && node.unreachable()
+                        && history.ticksSinceHeardElsewhere > HEARD_TICKS) {
                     due.add(node.id());
                 }
             }

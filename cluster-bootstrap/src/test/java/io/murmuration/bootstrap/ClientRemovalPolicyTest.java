@@ -46,6 +46,20 @@ final class ClientRemovalPolicyTest {
     }
 
     @Test
+    void aClientStaysOnlyWhileAnotherNodeHearsIt() {
+        run(TIMEOUT, "n2");
+        for (int tick = 0; tick < 3 * TIMEOUT; tick++) {
+            policy.heardElsewhere("job");
+            assertThat(run(1, "n2")).containsExactly("web");
+        }
+        assertThat(policy.hears("job"))
+                .as("two nodes must not keep a dead client for each other")
+                .isFalse();
+
+        assertThat(run(3, "n2")).contains("job");
+    }
+
+    @Test
     void anAnswerRestartsTheTimeout() {
         run(TIMEOUT, "n2");
         policy.answered("job", true);
