@@ -58,6 +58,7 @@ final class Mutants {
         all.addAll(IncidentMutants.groups());
         all.addAll(RetryMutants.retries());
         all.addAll(RetryMutants.merging());
+        all.addAll(RelayMutants.all());
         all.addAll(VerifyMutants.comparing());
         all.addAll(SuccessorMutants.restores());
         all.addAll(SuccessorMutants.recoveries());

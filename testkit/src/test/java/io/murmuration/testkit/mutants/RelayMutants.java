@@ -1,0 +1,35 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in the relaying of requests around a link that is down. */
+final class RelayMutants {
+    private static final String FINDER = "core/client/RouteFinder.java";
+    private static final String SENDER = "actor/driver/ReplySender.java";
+    private static final String REQUESTS = "io.murmuration.actor.driver.RelayedRequestsTest#";
+    private static final String ANY_LINKS =
+            REQUESTS + "everyCallerWithinTwoRelaysOfTheLeaderIsServedWithinThreeTimeoutsWhileLinksAndLeadersChange";
+    private static final String REPLIES =
+            "io.murmuration.testkit.sim.scenario.RelayedRepliesTest#leaderRepliesOnThePathOfTheLatestRequest";
+
+    private RelayMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("only one relay", "relaying", "a caller whose only member is cut off is not served")
+                        .patch(FINDER, "int RELAYS_MAX = 2;", "int RELAYS_MAX = 1;")
+                        .caughtByUnitTest(ANY_LINKS),
+                Mutant.of("queries ignore the probes", "relaying", "a query waits for each unreachable member in turn")
+                        .patch(FINDER, "out.addAll(client.onlyReaches(found.last(), members, now));", "")
+                        .caughtByUnitTest(ANY_LINKS),
+                Mutant.of("one copy on two paths", "relaying", "a command that was refused takes effect")
+                        .patch(FINDER, "request)); return true;", "request)); return false;")
+                        .caughtByUnitTest(REQUESTS + "onlyTheFirstRequestIsDelayedAndEachCopyTakesOnePath"),
+                Mutant.of("outcomes not relayed", "relaying", "a relayed command is applied but never answered")
+                        .patch(SENDER, "host.toMachine(change);", "")
+                        .caughtByUnitTest(REPLIES),
+                Mutant.of("reply path kept", "relaying", "replies go to a dead relay although the link is back")
+                        .patch(SENDER, "paths.remove(change.node());", "")
+                        .caughtByUnitTest(REPLIES));
+    }
+}
