@@ -104,7 +104,8 @@ public interface GatewayMessage {
      * @param local whether the read may return stale data
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
-     * @param forward resubmits the read as a {@link Query}, on a thread for application code; null for a read function
+     * @param forward resubmits the read as a {@link Query} with the given outcome, on a thread for application code;
+     *     null for a read function
      */
     record Read(
             BiFunction<Object, Long, Object> query,
@@ -112,7 +113,7 @@ public interface GatewayMessage {
             long askedAt,
             long deadline,
             PendingResult outcome,
-            @Nullable Runnable forward)
+            @Nullable Consumer<PendingResult> forward)
             implements Asked {
         /** A read that only this node can answer. */
         public Read(

@@ -270,6 +270,10 @@ public final class ClientDriver implements Effect.Port {
 
     @Override
     public void report(Effect.Report report) {
-        host.log().info("[{}/{}] {}", group, node, report.sentence());
+        if (report.warning()) {
+            host.log().warn("[{}/{}] {}", group, node, report.sentence());
+        } else {
+            host.log().info("[{}/{}] {}", group, node, report.sentence());
+        }
     }
 }

@@ -108,8 +108,9 @@ public final class GatewayDriver implements ClientDriver.Host {
     /** The Machine has executed these reads. */
     private record ReadsDone(long handedOver, List<Long> numbers) implements GatewayMessage {}
 
-    private static final String NOT_A_VOTER =
-            "This node is joining or leaving the group, so the voters answer queries.";
+    private static final String NOT_CURRENT =
+            "This node is joining or leaving the group, is cut off from the leader or lags behind it,"
+                    + " so the other voters answer queries.";
 
     private final String group;
     private final String node;
@@ -128,6 +129,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     private final @Nullable UsageReporter usage;
 
     private final Subscriptions subscriptions = new Subscriptions();
+    private final ReplicaLag lag = new ReplicaLag();
 
     private final Long2ObjectHashMap<PendingResult> commands = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<PendingRead> reads = new Long2ObjectHashMap<>();
@@ -264,8 +266,8 @@ public final class GatewayDriver implements ClientDriver.Host {
             completions.decided(asked.outcome(), caller -> caller.complete(found));
             return;
         }
-        if (client.forwardsQueries() && asked instanceof GatewayMessage.Read read && read.forward() != null) {
-            completions.run(read.forward());
+        if (asked instanceof GatewayMessage.Read read && read.forward() != null && forwards(read)) {
+            forward(read);
             return;
         }
         Request request = new Request(++lastNumber, asked.askedAt(), asked.deadline());
@@ -300,8 +302,8 @@ public final class GatewayDriver implements ClientDriver.Host {
         UUID known = driver.groupId();
         if (remoteQueries == null || !replicaUp || known == null) {
             RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, why);
-        } else if (client.forwardsQueries()) {
-            RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, NOT_A_VOTER);
+        } else if (forwardsQueries(KeyedCommand.isKeyed(query.query()))) {
+            RemoteQueryHandler.refuse(node, toOtherGateway, wire, query, NOT_CURRENT);
         } else if (!waits.serve(wire, query)) {
             remoteQueries.serve(
                     known,
@@ -350,19 +352,65 @@ public final class GatewayDriver implements ClientDriver.Host {
         driver.updateTimer();
     }
 
-    /** A replica that is not a voter may never apply the index that a pending query waits for. */
-    private void passOnQueries() {
-        if (!client.forwardsQueries()) {
+    /** A lagging replica keeps the lookups of keys, because the other members may be too old to answer them. */
+    private boolean forwardsQueries(boolean keyLookup) {
+        return client.forwardsQueries() || (!keyLookup && lag.isBehind(activity) && !leads.get());
+    }
+
+    private boolean forwards(GatewayMessage.Read read) {
+        return forwardsQueries(read.query() instanceof SpelledKeys.Lookup);
+    }
+
+    private void checkLagLater() {
+        long delay = settings.electionTimeout().toNanos() / ReplicaLag.CHECKS_PER_TIMEOUT;
+        host.postLater(delay, new GatewayMessage.Task("check lag", () -> {
+            if (lag.check(activity, !reads.isEmpty())) {
+                checkLagLater();
+            }
+            passOnQueries();
+        }));
+    }
+
+    /** Sends a query to the other members. A replica that only lags takes it back if they cannot answer it. */
+    private void forward(GatewayMessage.Read read) {
+        Consumer<PendingResult> forward = Objects.requireNonNull(read.forward());
+        if (client.forwardsQueries()) {
+            completions.run(() -> forward.accept(read.outcome()));
             return;
         }
-        Predicate<PendingRead> movable = read -> read != null && (read.isRemote() || read.forward() != null);
+        long number = ++lastNumber;
+        queries.put(number, read.outcome());
+        PendingResult remote = new PendingResult();
+        remote.stage()
+                .whenComplete((reply, failure) -> port.tell(new GatewayMessage.Task("query forwarded", () -> {
+                    PendingResult outcome = queries.remove(number);
+                    if (failure == null) {
+                        completions.decided(outcome, caller -> caller.complete(reply));
+                    } else if (nanos() - read.deadline() >= 0) {
+                        completions.decided(outcome, caller -> caller.fail(failure));
+                    } else {
+                        take(
+                                new GatewayMessage.Read(
+                                        read.query(), false, read.askedAt(), read.deadline(), read.outcome()),
+                                nanos());
+                    }
+                })));
+        completions.run(() -> forward.accept(remote));
+    }
+
+    /** Moves the pending queries, whose index this replica may apply late or never. */
+    private void passOnQueries() {
+        if (!forwardsQueries(false)) {
+            return;
+        }
+        Predicate<PendingRead> movable = read ->
+                read != null && (read.isRemote() || read.request().forward() != null) && forwards(read.request());
         for (long number : client.withdrawReads(each -> movable.test(reads.get(each)))) {
             PendingRead read = Objects.requireNonNull(reads.remove(number));
-            Runnable forward = read.forward();
-            if (forward != null) {
-                completions.run(forward);
+            if (!read.isRemote()) {
+                forward(read.request());
             } else {
-                completions.decided(read.outcome(), caller -> caller.fail(new NotAppliedException.Closed(NOT_A_VOTER)));
+                completions.decided(read.outcome(), caller -> caller.fail(new NotAppliedException.Closed(NOT_CURRENT)));
             }
         }
     }
@@ -395,6 +443,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         replicaUp = true;
         verifier.replicaUp();
         activity = machine;
+        lag.reset();
         leads.set(false);
         subscriptions.up(host::toMachine);
         driver.replicaUp(id);
@@ -616,6 +665,9 @@ public final class GatewayDriver implements ClientDriver.Host {
             }
         }
         answering(asked.size());
+        if (!leads.get() && handedOver.applied < query.index() && lag.waitsFor(query.index())) {
+            checkLagLater();
+        }
         ReadsDone done = new ReadsDone(query.handedOver(), query.numbers());
         CompletionDispatcher readers = completions.forAnotherThread();
         ReadBatch batch = new ReadBatch(asked, machine, readers, port, done);

@@ -105,7 +105,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
                         call.askedAt(),
                         call.deadline(),
                         call.outcome(),
-                        () -> submitter.forward(query, call)));
+                        outcome -> submitter.forward(query, call, outcome)));
     }
 
     @Override

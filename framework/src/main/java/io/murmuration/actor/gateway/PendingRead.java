@@ -42,10 +42,8 @@ final class PendingRead {
         return read.outcome();
     }
 
-    /** Resubmits the read for another node to answer, or null if it cannot be sent. */
-    @Nullable
-    Runnable forward() {
-        return read.forward();
+    GatewayMessage.Read request() {
+        return read;
     }
 
     boolean isRemote() {

@@ -144,7 +144,7 @@ public final class RequestSubmitter {
                                 askedAt,
                                 deadline,
                                 call.outcome(),
-                                () -> forwardEncoded(keyed::wrapped, call)));
+                                outcome -> forwardEncoded(keyed::wrapped, new Call(askedAt, deadline, outcome))));
     }
 
     <R> CompletionStage<R> proposeKeyed(KeyedCommand keyed, long askedAt, long deadline) {
@@ -225,8 +225,8 @@ public final class RequestSubmitter {
     }
 
     /** Resubmits a query that this node's replica cannot answer, for another node. Runs application code. */
-    void forward(Query<?> query, Call call) {
-        forwardEncoded(() -> encode(query), call);
+    void forward(Query<?> query, Call call, PendingResult outcome) {
+        forwardEncoded(() -> encode(query), new Call(call.askedAt(), call.deadline(), outcome));
     }
 
     private void forwardEncoded(Supplier<Encoded> query, Call call) {

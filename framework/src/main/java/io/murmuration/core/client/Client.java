@@ -31,7 +31,7 @@ public final class Client {
     private final RandomGenerator random;
     private final AdminRequestTracker adminRequests;
     private final String group;
-    /** Created on the first remote query. A voter sends those only while it {@link #forwardsQueries}. */
+    /** Created on the first remote query. A voter rarely sends those. */
     private @Nullable QueryTracker queries;
 
     private List<String> nodes;

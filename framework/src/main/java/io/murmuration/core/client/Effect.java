@@ -159,7 +159,11 @@ public sealed interface Effect {
      *
      * @param sentence what happened
      */
-    record Report(String sentence) implements Effect {
+    record Report(String sentence, boolean warning) implements Effect {
+        public Report(String sentence) {
+            this(sentence, false);
+        }
+
         @Override
         public void to(Port port) {
             port.report(this);

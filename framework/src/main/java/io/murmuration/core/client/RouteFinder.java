@@ -184,8 +184,10 @@ public final class RouteFinder {
         relaysMax = Math.max(1, found.relays().size());
         if (!found.relays().isEmpty()) {
             if (!isInUse(found)) {
-                out.add(new Effect.Report("relays requests (the leader does not answer directly; check the network"
-                        + " between the two nodes) leader=" + found.last() + " through=" + found.relays()));
+                out.add(new Effect.Report(
+                        "relays requests (the leader does not answer directly; check the network"
+                                + " between the two nodes) leader=" + found.last() + " through=" + found.relays(),
+                        true));
                 out.addAll(client.relayTo(found.last(), now));
             }
             route = found;

@@ -143,6 +143,10 @@ public final class GatewayFixture {
     private final CompletableFuture<String> stopped = new CompletableFuture<>();
 
     public GatewayFixture(ActorTestKit kit, Codec codec) {
+        this(kit, codec, T);
+    }
+
+    GatewayFixture(ActorTestKit kit, Codec codec, Duration electionTimeout) {
         this.kit = kit;
         this.codec = codec;
         for (String node : List.of("n1", "n2", "n3")) {
@@ -160,7 +164,7 @@ public final class GatewayFixture {
                 List.of("n1", "n2", "n3"),
                 true,
                 false,
-                T,
+                electionTimeout,
                 Duration.ofSeconds(10),
                 1_000,
                 1 << 20,

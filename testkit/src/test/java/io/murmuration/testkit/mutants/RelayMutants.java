@@ -30,6 +30,10 @@ final class RelayMutants {
                         .caughtByUnitTest(REPLIES),
                 Mutant.of("reply path kept", "relaying", "replies go to a dead relay although the link is back")
                         .patch(SENDER, "paths.remove(change.node());", "")
-                        .caughtByUnitTest(REPLIES));
+                        .caughtByUnitTest(REPLIES),
+                Mutant.of("lag not noticed", "relaying", "queries time out on a follower that is catching up")
+                        .patch("actor/gateway/ReplicaLag.java", "overdue = neededAtCheck;", "")
+                        .caughtByUnitTest("io.murmuration.actor.gateway.ReplicaLagTest"
+                                + "#followerIsBehindFromTheSecondCheckUntilItHasApplied"));
     }
 }

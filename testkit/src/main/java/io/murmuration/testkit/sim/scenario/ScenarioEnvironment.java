@@ -101,7 +101,12 @@ public final class ScenarioEnvironment implements Environment {
 
     @Override
     public void wake(SimNode node, ActorKind actor, long local) {
-        timers.add(new Timer(node, actor, node.instanceOf(actor), local));
+        timers.add(new Timer(node, actor, node.instanceOf(actor), local, null));
+    }
+
+    @Override
+    public void postLater(SimNode node, ActorKind to, long nanos, Object message) {
+        timers.add(new Timer(node, to, node.instanceOf(to), node.nanos() + nanos, message));
     }
 
     @Override
@@ -343,7 +348,12 @@ public final class ScenarioEnvironment implements Environment {
         SimNode node = timer.node();
         node.clock().advance(Math.max(0, timer.local() - node.nanos()));
         transcript.newRound();
-        act(node, () -> node.wake(timer.actor()));
+        Object message = timer.message();
+        if (message == null) {
+            act(node, () -> node.wake(timer.actor()));
+        } else {
+            act(node, () -> post(node, timer.actor(), timer.actor(), message));
+        }
     }
 
     // ---- for the commands

@@ -11,10 +11,17 @@ import org.jspecify.annotations.Nullable;
 final class ScenarioTimers {
     private final List<Timer> timers = new ArrayList<>();
 
-    /** The timer of one instance of an actor. Its deadline is on the node's clock. */
-    record Timer(SimNode node, ActorKind actor, long instance, long local) {
+    /** The timer of one instance of an actor, or a delayed message for it. Its deadline is on the node's clock. */
+    record Timer(
+            SimNode node,
+            ActorKind actor,
+            long instance,
+            long local,
+            @Nullable Object message) {
         boolean isArmed() {
-            return node.hears(actor) && node.instanceOf(actor) == instance && node.armed(actor, local);
+            return node.hears(actor)
+                    && node.instanceOf(actor) == instance
+                    && (message != null || node.armed(actor, local));
         }
     }
 
