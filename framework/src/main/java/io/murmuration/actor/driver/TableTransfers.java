@@ -165,12 +165,15 @@ final class TableTransfers {
 
     void read(Effect.Export request) {
         Served current = served;
-        if (current == null || !current.id().equals(request.id()) || queued.size() >= QUEUED_MAX) {
+        // An empty chunk answers a probe, and only keeps its place among the others.
+        boolean empty = request.length() == 0;
+        if (current == null || !(empty || current.id().equals(request.id())) || queued.size() >= QUEUED_MAX) {
             return;
         }
         if (queued.add(request)) {
             reads.add(() -> {
-                byte[] bytes = current.chunks().read(request.node(), request.offset(), request.length());
+                byte[] bytes =
+                        empty ? new byte[0] : current.chunks().read(request.node(), request.offset(), request.length());
                 return () -> {
                     queued.remove(request);
                     owner.send(new Effect.Send(

@@ -32,6 +32,9 @@ final class LogFormats {
     /** The version of a level's confirmation, and of the request for it, that covers the machine version. */
     private static final int WITH_MACHINE_VERSION = 2;
 
+    /** The version of a {@link SnapshotPull} that limits the chunk's size. */
+    private static final int WITH_LENGTH = 2;
+
     private LogFormats() {}
 
     /** {@return a format for each {@link LogRpc}} */
@@ -91,7 +94,8 @@ final class LogFormats {
                         SnapshotArrived.class,
                         (out, arrived) -> write(out, arrived.id()),
                         in -> new SnapshotArrived(snapshotId(in))),
-                Format.first("sp", SnapshotPull.class, LogFormats::write, LogFormats::pull),
+                Format.first("sp", SnapshotPull.class, LogFormats::write, LogFormats::pull)
+                        .withNextVersionIf(pull -> pull.length() > 0),
                 Format.first("sc", SnapshotChunk.class, LogFormats::write, LogFormats::chunk),
                 Format.first(
                         "sg",
@@ -230,10 +234,14 @@ final class LogFormats {
     private static void write(BinaryOutput out, SnapshotPull message) {
         write(out, message.id());
         out.number(message.offset());
+        if (message.length() > 0) {
+            out.number(message.length());
+        }
     }
 
     private static SnapshotPull pull(BinaryInput in) {
-        return new SnapshotPull(snapshotId(in), in.number());
+        return new SnapshotPull(
+                snapshotId(in), in.number(), in.version() >= WITH_LENGTH ? Math.toIntExact(in.number()) : 0);
     }
 
     private static void write(BinaryOutput out, SnapshotChunk message) {

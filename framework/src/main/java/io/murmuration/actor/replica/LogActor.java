@@ -62,6 +62,7 @@ public final class LogActor {
                             actor::getLog,
                             System::nanoTime,
                             delay -> timers.startSingleTimer(new LogMessage.Wake(), delay));
+                    core.shareLinks(NodeLinkWindows.of(actor.getSystem()));
                     lean.recorder().commitRecovered(core.commit());
                     return running(new LogDriver(lean.replica(), core, lean.memory(), host), core, lean.recorder());
                 })

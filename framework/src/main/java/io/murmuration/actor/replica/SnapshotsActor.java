@@ -17,6 +17,7 @@ import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.model.time.LinkWindows;
 import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.core.snapshot.Snapshots;
@@ -227,8 +228,10 @@ public final class SnapshotsActor {
                         System::nanoTime,
                         delay -> timers().startSingleTimer(
                                         SnapshotsMessage.Wake.class, new SnapshotsMessage.Wake(), delay));
+                LinkWindows links =
+                        NodeLinkWindows.of(Adapter.toTyped(getContext().getSystem()));
                 driver = new SnapshotsDriver(
-                        context.replica(), new Snapshots(context.self(), settings, newest), host, this);
+                        context.replica(), new Snapshots(context.self(), settings, newest, links), host, this);
                 TableSnapshots tables = coder.tables();
                 if (tables != null) {
                     driver.useTables(

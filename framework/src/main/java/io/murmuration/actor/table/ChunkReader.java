@@ -1,5 +1,6 @@
 package io.murmuration.actor.table;
 
+import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,6 +17,8 @@ public final class ChunkReader implements AutoCloseable {
     /** Exceeds a download's window, so that a retry finds its chunk. */
     private static final int KEPT_CHUNKS = 6;
 
+    private static final int SKIP_BYTES = (1 << 20) - 64;
+
     private record Position(TableExport.Stream stream, TreeMap<Long, byte[]> kept) {}
 
     private final TableExport export;
@@ -31,17 +34,26 @@ public final class ChunkReader implements AutoCloseable {
     /** Returns a chunk that lies within the snapshot. */
     public byte[] read(String node, long offset, int length) {
         Position position = positions.get(node);
-        byte[] kept = position == null ? null : position.kept().get(offset);
-        if (kept != null && kept.length == length) {
-            return kept;
-        }
-        if (position == null || position.stream().position() > offset) {
+        if (position == null
+                || (position.stream().position() > offset && position.kept().floorKey(offset) == null)) {
             position = restart(node);
         }
         while (position.stream().position() < offset) {
-            next(position, (int) Math.min(length, offset - position.stream().position()));
+            next(position, (int) Math.min(SKIP_BYTES, offset - position.stream().position()));
         }
-        return next(position, length);
+        long unread = offset + length - position.stream().position();
+        if (unread == length) {
+            return next(position, length);
+        }
+        // Chunks vary in length, so a repeated or overtaken request may span several that were read.
+        ByteBuffer chunk = ByteBuffer.allocate(length);
+        position.kept().forEach((start, kept) -> {
+            long from = offset + chunk.position() - start;
+            if (chunk.hasRemaining() && from < kept.length) {
+                chunk.put(kept, (int) from, Math.min(chunk.remaining(), kept.length - (int) from));
+            }
+        });
+        return (unread > 0 ? chunk.put(next(position, (int) unread)) : chunk).array();
     }
 
     private Position restart(String node) {

@@ -48,6 +48,12 @@ final class Follower {
     private long askAt;
     private boolean asked;
     private @Nullable Distrusted distrusted;
+    /** The size of the last entries if they did not fit; otherwise 0. */
+    private long refusedBytes;
+    /** The commit index at the last snapshot offer; -1 if entries have matched since. */
+    private long commitAtOffer = -1;
+
+    private long fetchAt = Deadline.NEVER;
 
     /** A reply that waits until {@code matched} is durable. */
     private record Waiting(String node, long sequence, long matched) {}
@@ -98,14 +104,21 @@ final class Follower {
             send(from.node(), new LogRpc.Mismatched(term, message.sequence(), hint));
             return;
         }
-        boolean room = room(message.entries());
+        commitAtOffer = -1;
+        long bytes = Entry.size(message.entries());
+        boolean room = room(bytes > 0 ? bytes : refusedBytes);
+        if (bytes > 0) {
+            refusedBytes = room ? 0 : bytes;
+        }
         if (room) {
             accept(from, message, now);
         } else {
             makeRoom(now);
         }
         long verified = room ? message.verified().index() : previous.index();
-        acknowledge(new Waiting(from.node(), message.sequence(), verified));
+        // Acknowledging less than a message verifies tells the leader that this log is full.
+        long acknowledged = bytes == 0 && staysFull(room, message.commit()) ? Math.max(0, verified - 1) : verified;
+        acknowledge(new Waiting(from.node(), message.sequence(), acknowledged));
         long commit = CommitRule.heard(state.commit(), message.commit(), verified);
         if (commit > state.commit()) {
             state.commitTo(commit);
@@ -125,7 +138,7 @@ final class Follower {
         follow(from.node());
         tellLeaderHeard(from, now);
         if (message instanceof SnapshotOffer offer) {
-            offered(from, offer);
+            offered(from, offer, now);
         } else if (message instanceof Distrusted said
                 && said.incarnation().equals(state.self().incarnation())) {
             distrusted = said;
@@ -157,7 +170,7 @@ final class Follower {
      * Pulls an offered snapshot unless this node has already committed up to it. Meanwhile it reports its commit index,
      * up to which its log equals the leader's.
      */
-    private void offered(Peer from, SnapshotOffer message) {
+    private void offered(Peer from, SnapshotOffer message, long now) {
         if (!state.forks().admits(term, message.snapshot().last())) {
             send(from.node(), new LogRpc.LineageWanted(term, message.sequence()));
             return;
@@ -171,7 +184,14 @@ final class Follower {
         send(
                 from.node(),
                 new LogRpc.Mismatched(term, message.sequence(), state.tail().id(commit)));
-        state.emit(new Effect.Fetch(message.snapshot()));
+        if (commitAtOffer >= 0 && commit > commitAtOffer) {
+            // The leader does not know yet that a snapshot was installed, and has probably kept the entries after it.
+            fetchAt = Deadline.after(now, 2 * state.settings().timeoutNanos());
+        }
+        commitAtOffer = commit;
+        if (fetchAt == Deadline.NEVER || Deadline.due(fetchAt, now)) {
+            state.emit(new Effect.Fetch(message.snapshot()));
+        }
     }
 
     /** Acknowledges, in one reply, all waiting entries that have become durable. */
@@ -195,11 +215,9 @@ final class Follower {
      * Whether the entries fit within twice the log limit, so that a stalled Machine cannot exhaust this node's memory.
      * The leader resends entries that do not fit.
      */
-    private boolean room(List<Entry> entries) {
-        return entries.isEmpty()
-                || (state.tail().bytes() + Entry.size(entries)
-                                <= 2 * state.settings().logBytesMax()
-                        && !backlogExceedsShare());
+    private boolean room(long bytes) {
+        return bytes == 0
+                || (state.tail().bytes() + bytes <= 2 * state.settings().logBytesMax() && !backlogExceedsShare());
     }
 
     /**
@@ -207,10 +225,23 @@ final class Follower {
      * of it, as during a long download. Uncommitted entries do not count, because committing them may take more.
      */
     private boolean backlogExceedsShare() {
+        return state.bytesMax() < state.settings().logBytesMax() && backlogExceeds(state.bytesMax());
+    }
+
+    /**
+     * Whether the leader should hold back the refused entries, until there is room for many. Never while a commit may
+     * depend on what this node acknowledges.
+     */
+    private boolean staysFull(boolean room, long leaderCommit) {
+        return refusedBytes > 0
+                && leaderCommit > state.tail().lastIndex()
+                && (!room || backlogExceeds(state.bytesMax() / 2));
+    }
+
+    private boolean backlogExceeds(long bytes) {
         LogTail tail = state.tail();
-        return state.bytesMax() < state.settings().logBytesMax()
-                && state.commit() > tail.base().index()
-                && tail.indexBefore(state.commit(), state.bytesMax())
+        return state.commit() > tail.base().index()
+                && tail.indexBefore(state.commit(), bytes)
                         > Math.max(state.applied(), tail.base().index());
     }
 

@@ -8,6 +8,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
+import io.murmuration.core.model.time.LinkWindows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +39,7 @@ final class LogState {
     private boolean wasMember;
     private int redirectPosition;
     private long bytesMax;
+    private LinkWindows links = new LinkWindows();
 
     LogState(Peer self, LogSettings settings, Recovered recovered) {
         this.self = self;
@@ -78,6 +80,14 @@ final class LogState {
 
     void bytesMax(long bytes) {
         bytesMax = bytes;
+    }
+
+    LinkWindows links() {
+        return links;
+    }
+
+    void links(LinkWindows shared) {
+        links = shared;
     }
 
     LogTail tail() {

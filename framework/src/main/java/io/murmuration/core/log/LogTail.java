@@ -241,6 +241,15 @@ final class LogTail {
         return cached;
     }
 
+    /** The size of the {@link #slice} from this index on, without copying it. */
+    long sliceBytes(long first, long bytesMax) {
+        long bytes = size(first);
+        for (long index = first + 1; index <= lastIndex() && bytes + size(index) <= bytesMax; index++) {
+            bytes += size(index);
+        }
+        return bytes;
+    }
+
     private List<Entry> copy(long first, long until) {
         int from = position(first);
         if (from >= 0) {

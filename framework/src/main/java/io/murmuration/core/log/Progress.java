@@ -3,16 +3,21 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.LogRpc.Distrusted;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LinkWindow;
 import io.murmuration.core.model.time.Pipeline;
 import io.murmuration.core.model.time.RoundTrips;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks one follower on the leader: nextIndex and matchIndex of figure 2, and the messages in flight. A probed
  * follower gets one message at a time, a replicating one a window of them, and a damaged one no entries. The match
  * index never decreases. Not thread-safe.
+ *
+ * <p>A timeout does not show that entries are lost, because they may wait for a slow link or disk. They stay in flight,
+ * and are sent again only if the follower rejects an empty probe that was sent after them.
  */
 final class Progress {
     /** How many messages may be unanswered while replicating. */
@@ -29,9 +34,12 @@ final class Progress {
     /** How many unanswered probes are remembered: an answer may take longer than the next probe waits for it. */
     private static final int PROBES_MAX = 16;
 
+    /** Entries as small as a no-op cost less to send again than to ask about. */
+    private static final int TRIFLE_BYTES = 128;
+
     /** The follower's replication state. */
     enum State {
-        /** The leader does not know where the logs diverge, and sends one message at a time. */
+        /** The leader does not know where the logs diverge or what has arrived, and sends one message at a time. */
         PROBING,
         /** The logs match up to {@code next - 1} if nothing in flight is lost. */
         REPLICATING,
@@ -45,6 +53,7 @@ final class Progress {
     record Flight(long sequence, long previous, long last, long commit, long bytes, long sentAt, long matched) {}
 
     private final Peer peer;
+    private final CatchUpPacer pacer;
     private final ArrayDeque<Flight> flights = new ArrayDeque<>();
     private final RoundTrips trips = new RoundTrips();
     private State state = State.PROBING;
@@ -72,8 +81,8 @@ final class Progress {
 
     private boolean lacks;
 
-    /** Whether its log was too full for the last entries. It gets only small periodic probes until it has room. */
-    private boolean full;
+    /** An eighth of what it has accepted since its log was full, because the next refusal wastes all in flight. */
+    private long roomBytes = DISTANT_BYTES_MAX;
 
     private final PromptNews promptNews = new PromptNews();
 
@@ -85,8 +94,9 @@ final class Progress {
     private long left;
 
     /** Messages are numbered from {@code sequence + 1}. */
-    Progress(Peer peer, long next, long sequence, long now) {
+    Progress(Peer peer, CatchUpPacer pacer, long next, long sequence, long now) {
         this.peer = peer;
+        this.pacer = pacer;
         this.sequence = sequence;
         this.next = next;
         this.sentAt = now;
@@ -97,6 +107,28 @@ final class Progress {
 
     Peer peer() {
         return peer;
+    }
+
+    CatchUpPacer pacer() {
+        return pacer;
+    }
+
+    RoundTrips trips() {
+        return trips;
+    }
+
+    long nextSequence() {
+        return sequence + 1;
+    }
+
+    /** The size of the unacknowledged entries. */
+    long bytesInFlight() {
+        return bytes;
+    }
+
+    /** How many bytes may be in flight, given how recently its log was full. */
+    long roomBytes() {
+        return roomBytes;
     }
 
     State state() {
@@ -148,11 +180,6 @@ final class Progress {
         return lacks;
     }
 
-    /** Whether it has reported a full log within the timeout. */
-    boolean full(long timeout, long now) {
-        return full && now - heardAt < timeout;
-    }
-
     /** Whether it has replied since tracking began. */
     boolean answered() {
         return everHeard;
@@ -191,8 +218,14 @@ final class Progress {
 
     boolean windowOpen() {
         return state == State.REPLICATING
+                && bytes < roomBytes
                 && ((flights.size() < WINDOW_MESSAGES && bytes < WINDOW_BYTES)
                         || (needsWideWindow() && flights.size() < DISTANT_WINDOW_MESSAGES && bytes < distantBytes));
+    }
+
+    /** Skips the distant window's first doubling, because the link's own window has started slowly already. */
+    void paced() {
+        distantBytes = Math.max(distantBytes, 2 * DISTANT_BYTES_MIN);
     }
 
     /** Large messages keep the wide window while they queue: they cannot be batched, and closing it drains the link. */
@@ -225,8 +258,12 @@ final class Progress {
     long sent(int entries, long size, long commit, long now) {
         long previous = next - 1;
         long last = previous + entries;
-        if (state == State.PROBING && flights.size() == PROBES_MAX) {
-            flights.remove();
+        if (state == State.PROBING && flights.size() >= PROBES_MAX) {
+            List<Flight> probes =
+                    flights.stream().filter(flight -> flight.bytes() == 0).toList();
+            if (probes.size() >= PROBES_MAX) {
+                flights.remove(probes.get(0));
+            }
         }
         flights.add(new Flight(++sequence, previous, last, commit, size, now, match));
         bytes += size;
@@ -236,6 +273,25 @@ final class Progress {
             told = Math.max(told, Math.min(commit, last));
         }
         return sequence;
+    }
+
+    /** Records a sent ping, and returns its sequence number. */
+    long pinged(long now) {
+        sentAt = state == State.PROBING ? now : sentAt;
+        pacer.pinged(++sequence, now);
+        return sequence;
+    }
+
+    /** Whether it has entries in flight, and has not even answered probes for the timeout. */
+    boolean unresponsive(long timeout, long now) {
+        return state == State.PROBING && bytes > 0 && match > 0 && now - heardAt >= timeout;
+    }
+
+    /** Stops sending entries until it is known what became of those in flight. */
+    void timedOut() {
+        state = State.PROBING;
+        told = 0;
+        newsAt = Deadline.NEVER;
     }
 
     /**
@@ -248,7 +304,7 @@ final class Progress {
         if (asked != null) {
             trips.add(asked.sentAt(), now);
         }
-        full = asked != null && index <= match && index < asked.last();
+        boolean full = asked != null && index <= match && index < asked.last();
         if (index > match) {
             match = index;
             movedAt = now;
@@ -259,6 +315,7 @@ final class Progress {
         }
         if (full) {
             // An immediate resend would be refused immediately, in a busy loop.
+            roomBytes = WINDOW_MESSAGES * (long) LinkWindow.PIECE_BYTES_MIN;
             probeFrom(match + 1);
             return;
         }
@@ -273,13 +330,13 @@ final class Progress {
             return;
         }
         if (state == State.PROBING) {
-            Flight probe = flight(answered);
-            forgetFlights();
-            state = State.REPLICATING;
-            next = match + 1;
-            told = probe == null ? 0 : Math.min(probe.commit(), probe.last());
+            endProbing(asked, index);
             return;
         }
+        slideWindow(answered, asked, timeout, now);
+    }
+
+    private void slideWindow(long answered, @Nullable Flight asked, long timeout, long now) {
         long before = bytes;
         Iterator<Flight> each = flights.iterator();
         while (each.hasNext()) {
@@ -289,6 +346,7 @@ final class Progress {
                 each.remove();
             }
         }
+        roomBytes = Math.min(DISTANT_BYTES_MAX, roomBytes + (before - bytes) / 8);
         next = Math.max(next, match + 1);
         // Heartbeats share the link, and so may a hundred groups. The window grows only while it is used and drains
         // fast.
@@ -296,6 +354,29 @@ final class Progress {
             distantBytes = Math.max(DISTANT_BYTES_MIN, distantBytes - (before - bytes));
         } else if (asked != null && 2 * before >= distantBytes) {
             distantBytes = Math.min(DISTANT_BYTES_MAX, distantBytes + (before - bytes));
+        }
+    }
+
+    /** Resumes replication after the entries that are still in flight. */
+    private void endProbing(@Nullable Flight probe, long index) {
+        List<Flight> pending = flights.stream()
+                .filter(flight -> flight.bytes() > 0 && flight.last() > match)
+                .toList();
+        boolean follows = !pending.isEmpty() && pending.get(0).previous() <= match;
+        if (probe == null && !follows && index < next - 1) {
+            // A late answer, which does not tell how much more the follower has.
+            return;
+        }
+        long pendingBytes = pending.stream().mapToLong(Flight::bytes).sum();
+        roomBytes = Math.min(DISTANT_BYTES_MAX, roomBytes + (bytes - pendingBytes) / 8);
+        forgetFlights();
+        state = State.REPLICATING;
+        next = match + 1;
+        told = probe == null ? 0 : Math.min(probe.commit(), probe.last());
+        if (follows && pendingBytes > TRIFLE_BYTES) {
+            flights.addAll(pending);
+            bytes = pendingBytes;
+            next = flights.getLast().last() + 1;
         }
     }
 
@@ -338,7 +419,8 @@ final class Progress {
         long sign = state == State.SNAPSHOTTING ? pulledAt : heardAt;
         boolean waitedFor = pulled > 0 && state != State.DAMAGED && now - sign < timeout;
         // A repeated offer can make it pull a newer snapshot after it has installed one and is being sent entries.
-        long from = state == State.SNAPSHOTTING ? pulled : Math.min(pulled, state == State.PROBING ? next - 1 : match);
+        long probed = flights.isEmpty() ? next - 1 : flights.element().previous();
+        long from = state == State.SNAPSHOTTING ? pulled : Math.min(pulled, state == State.PROBING ? probed : match);
         return waitedFor ? Math.max(from, match) : CompactedPrefix.NO_PIN;
     }
 
@@ -381,13 +463,15 @@ final class Progress {
     }
 
     /**
-     * When to retry without a reply: after T/2 for a batch, and after T/10 for a probe, or T/2 once the follower has
-     * been silent for T. Snapshot offers and notices to a damaged follower are repeated every T/2.
+     * When to retry without a reply: after T/2 without progress, and after T/10 for a probe, or T/2 once the follower
+     * has been silent for T. Snapshot offers and notices to a damaged follower are repeated every T/2.
      */
     long retryAt(long timeout) {
         Flight oldest = flights.peek();
         if (state == State.REPLICATING) {
-            return oldest == null ? Deadline.NEVER : oldest.sentAt() + timeout / 2;
+            return oldest == null
+                    ? Deadline.NEVER
+                    : oldest.sentAt() + Math.max(0, movedAt - oldest.sentAt()) + timeout / 2;
         }
         if (state == State.SNAPSHOTTING || state == State.DAMAGED) {
             return sentAt + timeout / 2;

@@ -22,6 +22,7 @@ import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LinkWindows;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -260,6 +261,11 @@ public final class ReplicatedLog {
     /** Records that the Machine has no state and waits for a snapshot. Called before anything else. */
     public void machineWithoutState() {
         state.prefix().stateless();
+    }
+
+    /** Shares the windows for catch-up with the node's other groups. Called before the first message. */
+    public void shareLinks(LinkWindows links) {
+        state.links(links);
     }
 
     /** Compacts the log up to a durable local snapshot (§7). */

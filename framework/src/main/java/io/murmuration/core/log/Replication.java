@@ -13,6 +13,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LinkWindow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class Replication {
     /** The maximum size of the entries in one message. Artery drops messages above its frame size of 256 KiB. */
     static final long MESSAGE_BYTES = 128L << 10;
-    /** The maximum size of the entries in a probe. */
-    static final long PROBE_BYTES = 16L << 10;
+    /** The maximum size of the entries in a probe, and of a backlog that does not wait for the link's window. */
+    static final long PROBE_BYTES = 1L << 10;
     /** How long entries are retained for a follower that has stopped pulling a snapshot, in T. */
     static final long PULL_TIMEOUTS = 10;
     /** The interval at which an idle follower is sent the commit index again, in T. */
@@ -82,7 +83,8 @@ final class Replication {
         for (Peer peer : members.everyone().toList()) {
             if (!peer.node().equals(state.self().node()) && !followers.containsKey(peer)) {
                 long incarnation = incarnations.merge(peer.node(), 1L, Long::sum) - 1;
-                Progress progress = new Progress(peer, next, incarnation * INCARNATION_SEQUENCES, now);
+                CatchUpPacer pacer = new CatchUpPacer(state.links().entriesTo(peer.node()), timeout());
+                Progress progress = new Progress(peer, pacer, next, incarnation * INCARNATION_SEQUENCES, now);
                 followers.put(peer, progress);
                 met.add(progress);
             }
@@ -191,8 +193,21 @@ final class Replication {
                     now);
             return;
         }
+        progress.pacer().answered(message.sequence(), progress.trips(), now);
+        if (message.matched() == 0 && progress.flight(message.sequence()) == null) {
+            pingAnswered(progress, now);
+            return;
+        }
         progress.matched(message.sequence(), message.matched(), state.tail(), timeout(), now);
         dismiss(now);
+    }
+
+    private void pingAnswered(Progress progress, long now) {
+        boolean returned = progress.unresponsive(timeout(), now);
+        progress.heard(now);
+        if (returned) {
+            probe(progress, false, now);
+        }
     }
 
     void mismatched(Peer from, Mismatched message, long now) {
@@ -220,6 +235,7 @@ final class Replication {
                     now);
             return;
         }
+        progress.pacer().missed(message.sequence(), progress.trips(), now);
         boolean behind = flight.previous() <= state.tail().base().index();
         progress.probeFrom(ConflictHint.previous(state.tail(), flight.previous(), message.hint()) + 1);
         if (!behind) {
@@ -236,6 +252,7 @@ final class Replication {
             sendLineage(from);
         } else {
             progress.lacksLineage();
+            progress.heard(now);
             again(progress, now);
         }
     }
@@ -325,6 +342,9 @@ final class Replication {
                 again(progress, now);
             }
             feed(progress, now);
+            if (progress.pacer().needsPing(now)) {
+                ping(progress, now);
+            }
             if (Deadline.due(reminderAt(progress), now)) {
                 send(progress, List.of(), now);
             }
@@ -336,6 +356,7 @@ final class Replication {
         for (Progress progress : followers.values()) {
             at = Deadline.earlier(at, progress.retryAt(timeout()));
             at = Deadline.earlier(at, reminderAt(progress));
+            at = Deadline.earlier(at, progress.pacer().wakeAt());
             if (progress.windowOpen()) {
                 at = Deadline.earlier(at, progress.newsAt());
             }
@@ -362,9 +383,13 @@ final class Replication {
             // The offered snapshot is no longer readable, so probe the follower until there is another.
             progress.probeFrom(state.tail().base().index() + 1);
         } else if (progress.state() == Progress.State.REPLICATING) {
-            progress.probeFrom(progress.match() + 1);
+            progress.timedOut();
+        } else if (progress.unresponsive(timeout(), now)) {
+            // The answer to a probe would wait for a stalled disk, and the follower would seem to be down.
+            ping(progress, now);
+            return;
         }
-        probe(progress, progress.full(timeout(), now), now);
+        probe(progress, false, now);
     }
 
     /** "The leader has already discarded the next log entry that it needs to send to a follower" (§7). */
@@ -396,14 +421,11 @@ final class Replication {
 
     /** Sends as many entries as the window allows, or else a new commit index. */
     private void feed(Progress progress, long now) {
-        LogTail tail = state.tail();
         if (progress.windowOpen() && overtaken(progress)) {
             probe(progress, true, now);
             return;
         }
-        while (progress.windowOpen() && progress.next() <= tail.lastIndex()) {
-            send(progress, tail.slice(progress.next(), tail.lastIndex(), MESSAGE_BYTES), now);
-        }
+        sendEntries(progress, now);
         if (progress.state() != Progress.State.REPLICATING) {
             return;
         }
@@ -420,6 +442,39 @@ final class Replication {
         }
     }
 
+    private void sendEntries(Progress progress, long now) {
+        LogTail tail = state.tail();
+        CatchUpPacer pacer = progress.pacer();
+        while (progress.windowOpen() && progress.next() <= tail.lastIndex()) {
+            long bytesMax = Math.min(MESSAGE_BYTES, progress.roomBytes() / Progress.WINDOW_MESSAGES);
+            if (lags(progress)) {
+                bytesMax = tail.sliceBytes(progress.next(), Math.min(bytesMax, pacer.pieceBytes(now)));
+                if (!pacer.admit(progress.nextSequence(), bytesMax, now)) {
+                    return;
+                }
+                progress.paced();
+            }
+            send(progress, tail.slice(progress.next(), tail.lastIndex(), bytesMax), now);
+        }
+        pacer.stopWaiting();
+    }
+
+    /** Whether a quorum is well ahead of this follower, so that pacing it delays no commit. */
+    private boolean lags(Progress progress) {
+        if (progress.match() >= state.commit()) {
+            return false;
+        }
+        LogTail tail = state.tail();
+        return progress.bytesInFlight() >= LinkWindow.PIECE_BYTES_MIN
+                || (progress.next() <= state.commit()
+                        && progress.next() <= tail.indexBefore(tail.lastIndex(), PROBE_BYTES));
+    }
+
+    /** Sends an empty message that every log matches, so that the follower answers without waiting for its disk. */
+    private void ping(Progress progress, long now) {
+        append(progress, progress.pinged(now), EntryId.NONE, List.of());
+    }
+
     /** Sends a probe, with a small batch of entries if the peer has just replied. */
     private void probe(Progress progress, boolean spoke, long now) {
         overtaken(progress);
@@ -432,10 +487,14 @@ final class Replication {
     }
 
     private void send(Progress progress, List<Entry> entries, long now) {
-        sendLineageIfDue(progress);
-        long nonce = state.hasLineage() ? epoch.nonce() : Epoch.NO_NONCE;
         EntryId previous = state.tail().id(progress.next() - 1);
         long sequence = progress.sent(entries.size(), Entry.size(entries), state.commit(), now);
+        append(progress, sequence, previous, entries);
+    }
+
+    private void append(Progress progress, long sequence, EntryId previous, List<Entry> entries) {
+        sendLineageIfDue(progress);
+        long nonce = state.hasLineage() ? epoch.nonce() : Epoch.NO_NONCE;
         state.emit(new Effect.Send(
                 progress.peer().node(), new AppendEntries(term, sequence, previous, entries, state.commit(), nonce)));
     }

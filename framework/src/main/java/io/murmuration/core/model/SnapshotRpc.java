@@ -43,8 +43,14 @@ public sealed interface SnapshotRpc extends Rpc {
      *
      * @param id the snapshot
      * @param offset how many bytes the follower already has
+     * @param length the most bytes to send; 0 for a whole chunk, which is all that holders before 0.4.0 can read
      */
-    record SnapshotPull(SnapshotId id, long offset) implements SnapshotRpc {}
+    record SnapshotPull(SnapshotId id, long offset, int length) implements SnapshotRpc {
+        /** Asks for a whole chunk. */
+        public SnapshotPull(SnapshotId id, long offset) {
+            this(id, offset, 0);
+        }
+    }
 
     /**
      * A chunk of a snapshot.

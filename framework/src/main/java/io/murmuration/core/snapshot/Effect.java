@@ -100,7 +100,7 @@ public sealed interface Effect {
      * @param node the receiver
      * @param id the snapshot
      * @param offset where the chunk begins
-     * @param length its size
+     * @param length its size; 0 for the answer to a probe, which must follow the chunks before it
      * @param last whether it is the last one
      */
     record Export(String node, SnapshotId id, long offset, int length, boolean last) implements Effect {

@@ -5,8 +5,8 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
+import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import io.murmuration.core.model.time.Deadline;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -47,26 +47,18 @@ final class SnapshotDownload {
     private long written;
     /** Requested chunks that overtook the next one, by offset. */
     private final TreeMap<Long, SnapshotChunk> early = new TreeMap<>();
-    /** The size of the holder's chunks, as the last one showed; 0 before the first. */
-    private long chunkBytes;
-    /** The first offset that has not been requested. */
-    private long askedUntil;
-    /** How many chunks may be in flight. It grows by one with each prompt chunk, and is otherwise 1 again. */
-    private int window = 1;
 
+    private final ChunkRequests requests;
     private Phase phase = Phase.BYTES;
     private long progressAt;
-    private long askAgainAt = Deadline.NEVER;
-    private long retryNanos;
     private long tellAt = Deadline.NEVER;
-    private boolean retried;
     private @Nullable Members members;
     private @Nullable Object image;
 
-    SnapshotDownload(Held held, boolean streamed, long retryNanos, long now) {
+    SnapshotDownload(Held held, boolean streamed, ChunkRequests requests, long now) {
         this.held = held;
         this.collected = streamed ? null : new Blocks.Builder(held.size());
-        this.retryNanos = retryNanos;
+        this.requests = requests;
         this.startedAt = now;
         this.progressAt = now;
     }
@@ -94,7 +86,7 @@ final class SnapshotDownload {
     }
 
     long askAgainAt() {
-        return phase == Phase.BYTES ? askAgainAt : Deadline.NEVER;
+        return phase == Phase.BYTES ? requests.wakeAt() : Deadline.NEVER;
     }
 
     /** When to tell the holder again that the snapshot has arrived and is being installed. */
@@ -106,39 +98,24 @@ final class SnapshotDownload {
         tellAt = again;
     }
 
-    /** Records a timeout. Each doubles the next, so that duplicates do not congest a slow link. */
-    void timedOut(long retryNanosMax) {
-        retryNanos = Math.min(2 * retryNanos, retryNanosMax);
-        retried = true;
-        window = 1;
-        askedUntil = received;
+    /** Returns the requests and probes to send now. */
+    List<SnapshotPull> ask(long now) {
+        return requests.ask(received, written, now);
     }
 
-    /** Returns the offsets to request now, and restarts the timeout. */
-    List<Long> ask(long now) {
-        List<Long> offsets = new ArrayList<>();
-        long stride = Math.max(1, chunkBytes);
-        long end = Math.min(held.size(), written + 2 * WINDOW_MAX * stride);
-        for (; askedUntil < Math.min(end, received + window * stride); askedUntil += stride) {
-            if (!early.containsKey(askedUntil)) {
-                offsets.add(askedUntil);
-            }
-        }
-        if (received >= end && Deadline.due(askAgainAt, now)) {
-            // The disk is slow. A duplicate keeps the holder from releasing the snapshot and the log after it.
-            offsets.add(received - stride);
-        }
-        askAgainAt = Deadline.after(now, retryNanos);
-        return offsets;
+    /** Records the answer to a probe. Waiting behind other downloads from a live holder is not a stall. */
+    void probed(long number, long holderChunkBytes, long now) {
+        progressAt = requests.isIdle() && requests.waitsForLink() ? now : progressAt;
+        requests.probed(number, holderChunkBytes);
     }
 
-    /** Keeps a chunk of this snapshot for {@link #takeNext}, unless it is a duplicate or too far ahead. */
-    void offer(SnapshotChunk chunk) {
+    /** Keeps a chunk of this snapshot for {@link #takeNext}, unless it is a duplicate or was not requested. */
+    void offer(SnapshotChunk chunk, long now) {
         long ahead = chunk.offset() - received;
         if (phase == Phase.BYTES
                 && held.id().equals(chunk.id())
                 && chunk.bytes().size() > 0
-                && (ahead == 0 || (ahead > 0 && ahead < WINDOW_MAX * chunkBytes && early.size() < WINDOW_MAX))) {
+                && (requests.arrived(chunk.offset(), now) || ahead == 0)) {
             early.putIfAbsent(chunk.offset(), chunk);
         }
     }
@@ -157,7 +134,7 @@ final class SnapshotDownload {
     }
 
     /** Appends a chunk. Memory is allocated as bytes arrive, so an offer from a dead holder costs none. */
-    void add(SnapshotChunk chunk, long retryNanosMin, long now) {
+    void add(SnapshotChunk chunk, long now) {
         Blocks piece = chunk.bytes();
         for (byte[] array : piece.arrays()) {
             if (collected != null) {
@@ -167,26 +144,19 @@ final class SnapshotDownload {
             }
             checksum.update(array);
         }
-        received += piece.size();
-        // On a slow link, a timeout would request a whole window again, and the duplicates would stall the download.
-        window = now - progressAt < retryNanosMin / 4 ? Math.min(window + 1, WINDOW_MAX) : 1;
-        progressAt = now;
-        if (!retried) {
-            retryNanos = Math.max(retryNanosMin, retryNanos - retryNanos / 8);
+        if (!requests.appended(received, piece.size(), now)) {
+            early.clear();
         }
-        retried = false;
-
-        // A holder that was restarted with another chunk size answers the earlier requests at the wrong offsets.
-        askedUntil = piece.size() == chunkBytes ? Math.max(askedUntil, received) : received;
-        chunkBytes = piece.size();
+        received += piece.size();
+        progressAt = now;
     }
 
-    /** Records that streamed chunks are written. Returns whether the download has waited for that. */
+    /** Records that streamed chunks are written. Returns whether there may be more to request. */
     boolean written(long end, long now) {
-        boolean waited = phase == Phase.BYTES && askedUntil < Math.min(held.size(), received + window * chunkBytes);
+        boolean waited = phase == Phase.BYTES && requests.isIdle();
         written = end;
         progressAt = waited ? now : progressAt;
-        return waited;
+        return phase == Phase.BYTES;
     }
 
     /** All chunks have been streamed. */

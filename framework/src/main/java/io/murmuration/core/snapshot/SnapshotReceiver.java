@@ -10,6 +10,8 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LinkWindow;
+import io.murmuration.core.model.time.LinkWindows;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +23,6 @@ final class SnapshotReceiver {
     static final int STALLED_TIMEOUTS = 10;
     /** After this many T without progress, the download is dropped to free its memory. */
     static final int ABANDONED_TIMEOUTS = 120;
-    /** A chunk request is retried after at least T and at most this many T. */
-    static final int RETRY_TIMEOUTS_MAX = 8;
     /** A rejected snapshot is neither retried nor logged again for this many T. */
     static final int REFUSED_TIMEOUTS = 100;
 
@@ -32,13 +32,15 @@ final class SnapshotReceiver {
     private final Peer self;
     private final SnapshotSettings settings;
     private final EffectBuffer out;
+    private final LinkWindows links;
     private @Nullable SnapshotDownload download;
     private @Nullable SnapshotId refused;
     private long refusedUntil;
     /** The number of the latest download. */
     private long number;
 
-    SnapshotReceiver(Peer self, SnapshotSettings settings, EffectBuffer out) {
+    SnapshotReceiver(Peer self, SnapshotSettings settings, EffectBuffer out, LinkWindows links) {
+        this.links = links;
         this.self = self;
         this.settings = settings;
         this.out = out;
@@ -80,7 +82,8 @@ final class SnapshotReceiver {
             return;
         }
         number++;
-        download = new SnapshotDownload(offer, streams(), settings.timeouts(1), now);
+        LinkWindow link = links.snapshotsFrom(offer.id().holder().node());
+        download = new SnapshotDownload(offer, streams(), new ChunkRequests(offer, settings, link, now), now);
         ask(download, now);
     }
 
@@ -121,7 +124,7 @@ final class SnapshotReceiver {
         if (current == null || !from.equals(current.id().holder())) {
             return;
         }
-        current.offer(chunk);
+        current.offer(chunk, now);
         long before = current.received();
         for (SnapshotChunk next = current.takeNext(); next != null; next = current.takeNext()) {
             if (!current.fits(next)) {
@@ -130,7 +133,7 @@ final class SnapshotReceiver {
                         "its size differs from the offered " + current.held().size() + " bytes");
                 return;
             }
-            current.add(next, settings.timeouts(1), now);
+            current.add(next, now);
             if (streams()) {
                 out.emit(new Effect.Import(number, next.bytes(), current.received()));
             }
@@ -149,6 +152,15 @@ final class SnapshotReceiver {
             arrived(current, now);
         } else {
             discardCorrupt(current, "its checksum does not match");
+        }
+    }
+
+    /** Handles the answer to a {@link DownloadProbe}. */
+    void probed(Peer from, SnapshotId probe, long holderChunkBytes, long now) {
+        SnapshotDownload current = in(SnapshotDownload.Phase.BYTES);
+        if (current != null && from.equals(current.id().holder()) && DownloadProbe.isAbout(probe, current.id())) {
+            current.probed(DownloadProbe.number(probe), holderChunkBytes, now);
+            ask(current, now);
         }
     }
 
@@ -239,7 +251,6 @@ final class SnapshotReceiver {
         } else if (Deadline.due(abandonAt(current), now)) {
             download = null;
         } else if (Deadline.due(current.askAgainAt(), now)) {
-            current.timedOut(settings.timeouts(RETRY_TIMEOUTS_MAX));
             ask(current, now);
         }
     }
@@ -273,8 +284,8 @@ final class SnapshotReceiver {
     }
 
     private void ask(SnapshotDownload current, long now) {
-        for (long offset : current.ask(now)) {
-            out.emit(new Effect.Send(current.id().holder().node(), new SnapshotPull(current.id(), offset)));
+        for (SnapshotPull pull : current.ask(now)) {
+            out.emit(new Effect.Send(current.id().holder().node(), pull));
         }
     }
 

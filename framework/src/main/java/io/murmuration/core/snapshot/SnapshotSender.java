@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotSender {
     /**
      * A snapshot that is not requested for this many T is released. A receiver delays a newer snapshot until it has all
-     * chunks or has been silent this long. An active receiver retries sooner
-     * ({@link SnapshotReceiver#RETRY_TIMEOUTS_MAX}).
+     * chunks or has been silent this long. An active receiver probes sooner.
      */
     static final int QUIET_TIMEOUTS = 10;
     /** The most waiting requests, and the most receivers whose progress is reported. Dropped requests are retried. */
@@ -64,7 +63,7 @@ final class SnapshotSender {
             send(from, message, now);
             return;
         }
-        if (!id.equals(loading) && (newest == null || !id.equals(newest.id()))) {
+        if (isGone(id, newest)) {
             out.emit(new Effect.Send(from.node(), new SnapshotGone(id)));
             return;
         }
@@ -81,6 +80,33 @@ final class SnapshotSender {
         if (loading == null && (heldTill == Deadline.NEVER || Deadline.due(heldTill, now))) {
             next(newest);
         }
+    }
+
+    /** Answers a {@link DownloadProbe} after the chunks that were requested before it, and keeps serving its sender. */
+    void probe(Peer from, SnapshotPull probe, @Nullable Held newest, long now) {
+        SnapshotId id = DownloadProbe.snapshot(probe);
+        if (serves(id)) {
+            pulledAt = now;
+            Cursor cursor = cursors.remove(from);
+            if (cursor != null) {
+                cursors.put(from, new Cursor(cursor.offset(), cursor.holds(), now));
+            }
+        } else if (isGone(id, newest)) {
+            out.emit(new Effect.Send(from.node(), new SnapshotGone(id)));
+            return;
+        }
+        out.emit(new Effect.Pulled(from, id.index()));
+        SnapshotPull unanswered = waiting.get(from);
+        if (serves(id) && bytes == null) {
+            out.emit(new Effect.Export(from.node(), probe.id(), settings.chunkBytes(), 0, false));
+        } else if (unanswered == null || !unanswered.id().equals(id)) {
+            out.emit(new Effect.Send(
+                    from.node(), new SnapshotChunk(probe.id(), settings.chunkBytes(), Blocks.of(), false)));
+        }
+    }
+
+    private boolean isGone(SnapshotId id, @Nullable Held newest) {
+        return !id.equals(loading) && (newest == null || !id.equals(newest.id()));
     }
 
     /** A receiver has the whole snapshot and is installing it. */
@@ -211,7 +237,8 @@ final class SnapshotSender {
         if (offset < 0 || offset >= size) {
             return;
         }
-        long end = Math.min(size - offset, settings.chunkBytes()) + offset;
+        int length = message.length() > 0 ? Math.min(message.length(), settings.chunkBytes()) : settings.chunkBytes();
+        long end = Math.min(size - offset, length) + offset;
         boolean last = end == size;
         Cursor before = cursors.get(to);
         if (before != null && offset < before.offset()) {

@@ -8,7 +8,7 @@ import java.time.Duration;
  * The group settings that {@link Snapshots} uses.
  *
  * @param chunkBytes the most snapshot bytes in one message
- * @param electionTimeout T: an unanswered request is retried after T, and then with backoff
+ * @param electionTimeout T: the holder is probed if a request is unanswered for T/2
  * @param bytesMax the largest snapshot that is saved or downloaded
  * @param table where the replica keeps its entities
  */

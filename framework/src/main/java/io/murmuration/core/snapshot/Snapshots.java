@@ -14,6 +14,7 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import io.murmuration.core.model.SnapshotRpc.SnapshotWanted;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LinkWindows;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -55,10 +56,15 @@ public final class Snapshots {
      * @param newest the newest snapshot that this node holds, durable and readable; null if there is none
      */
     public Snapshots(Peer self, SnapshotSettings settings, @Nullable Held newest) {
+        this(self, settings, newest, new LinkWindows());
+    }
+
+    /** The same, with the windows for downloads that the node's groups share. */
+    public Snapshots(Peer self, SnapshotSettings settings, @Nullable Held newest, LinkWindows links) {
         this.self = self;
         this.settings = settings;
         this.newest = newest;
-        this.receiver = new SnapshotReceiver(self, settings, out);
+        this.receiver = new SnapshotReceiver(self, settings, out, links);
         this.sender = new SnapshotSender(settings, out);
     }
 
@@ -199,7 +205,13 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public List<Effect> receive(Peer from, SnapshotRpc message, long now) {
-        if (message instanceof SnapshotPull pull) {
+        if (message instanceof SnapshotPull probe && DownloadProbe.isProbe(probe.id())) {
+            sender.probe(from, probe, newest, now);
+        } else if (message instanceof SnapshotChunk answer && DownloadProbe.isProbe(answer.id())) {
+            receiver.probed(from, answer.id(), answer.offset(), now);
+        } else if (message instanceof SnapshotGone answer && DownloadProbe.isProbe(answer.id())) {
+            receiver.probed(from, answer.id(), 0, now);
+        } else if (message instanceof SnapshotPull pull) {
             sender.pull(from, pull, newest, now);
         } else if (message instanceof SnapshotArrived arrived) {
             sender.arrived(from, arrived.id(), newest);

@@ -193,6 +193,7 @@ public final class WireSamples {
         bodies.put("SnapshotWanted", new SnapshotRpc.SnapshotWanted(4096));
         bodies.put("SnapshotHeld", new SnapshotRpc.SnapshotHeld(HELD));
         bodies.put("SnapshotPull", new SnapshotRpc.SnapshotPull(SNAPSHOT, 65536));
+        bodies.put("SnapshotPull with a length", new SnapshotRpc.SnapshotPull(SNAPSHOT, 65536, 4096));
         bodies.put(
                 "SnapshotChunk",
                 new SnapshotRpc.SnapshotChunk(SNAPSHOT, 65536, Blocks.of(new byte[] {0, -1, 127}), true));

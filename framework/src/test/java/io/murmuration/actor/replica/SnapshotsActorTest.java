@@ -44,6 +44,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -437,8 +438,13 @@ class SnapshotsActorTest {
 
         snapshots.tell(new SnapshotsMessage.Fetch(offer));
         assertThat(other.receiveMessage().body()).isEqualTo(pull);
-        // The first reply is lost, so it retries on its own timer.
-        assertThat(other.receiveMessage().body()).isEqualTo(pull);
+        // The first reply is lost, so it probes on its own timer, and then retries.
+        SnapshotPull probe = (SnapshotPull) other.receiveMessage().body();
+        wire(snapshots, new SnapshotGone(probe.id()));
+        assertThat(Stream.generate(() -> other.receiveMessage().body())
+                        .limit(100)
+                        .anyMatch(pull::equals))
+                .isTrue();
         snapshots.tell(new Wire(new UUID(7, 7), N2, new SnapshotGone(offer.id())));
         wire(snapshots, new SnapshotChunk(offer.id(), 0, bytes(image), true));
 

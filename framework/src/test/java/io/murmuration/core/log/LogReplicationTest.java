@@ -19,6 +19,7 @@ import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.LogRpc.Mismatched;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.LinkWindow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -89,7 +90,7 @@ class LogReplicationTest {
 
         assertThat(sent(early, "a", AppendEntries.class)).isEmpty();
         AppendEntries probe = sentAppend(late, "a");
-        assertThat(probe.previous()).isEqualTo(id(1, 1));
+        assertThat(probe.previous()).as("the last entry in flight").isEqualTo(id(5, 1));
         assertThat(probe.entries()).isEmpty();
     }
 
@@ -348,7 +349,7 @@ class LogReplicationTest {
 
     @Test
     void theWindowIsBoundedInBytesToo() {
-        Progress progress = new Progress(peer("a"), 1, 0, 0);
+        Progress progress = new Progress(peer("a"), new CatchUpPacer(new LinkWindow(), T), 1, 0, 0);
         progress.sent(0, 0, 0, 0);
         progress.matched(1, 0, Logs.tail(id(0, 0), List.of()), T, 0);
         progress.sent(1, Progress.WINDOW_BYTES - 1, 0, 0);
@@ -367,7 +368,7 @@ class LogReplicationTest {
 
     /** The KiB that leave in each round trip for a follower that is far behind. */
     private static List<Long> windowsAt(long roundTrip) {
-        Progress progress = new Progress(new Peer("a", new UUID(0, 1)), 1, 0, 0);
+        Progress progress = new Progress(new Peer("a", new UUID(0, 1)), new CatchUpPacer(new LinkWindow(), T), 1, 0, 0);
         LogTail tail = Logs.tail(id(0, 0), List.of());
         List<Long> windows = new ArrayList<>();
         long sequence = progress.sent(0, 0, 0, 0);

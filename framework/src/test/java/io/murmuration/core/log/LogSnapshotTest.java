@@ -381,6 +381,19 @@ class LogSnapshotTest {
     }
 
     @Test
+    void followerWaitsForEntriesBeforeItFetchesASecondSnapshot() {
+        ReplicatedLog log = committed(entries(1, 1, 1, 1), 2, 0);
+        log.receive(peer("l"), new SnapshotOffer(1, 7, held(9, 1)), 0);
+        log.install(id(9, 1), Logs.members("f", "l", "x"), "image", 0);
+
+        List<Effect> soon = log.receive(peer("l"), new SnapshotOffer(1, 8, held(20, 1)), 0);
+        List<Effect> later = log.receive(peer("l"), new SnapshotOffer(1, 9, held(20, 1)), 2 * Logs.T.toNanos());
+
+        assertThat(soon).containsExactly(new Effect.Send("l", new Mismatched(1, 8, id(9, 1))));
+        assertThat(later).contains(new Effect.Fetch(held(20, 1)));
+    }
+
+    @Test
     void followerDoesNotFetchASnapshotAtOrBelowItsCommitIndex() {
         ReplicatedLog log = committed(entries(1, 1, 1, 1), 3, 0);
 

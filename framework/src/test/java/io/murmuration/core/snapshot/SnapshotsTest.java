@@ -50,6 +50,15 @@ class SnapshotsTest {
         return new Effect.Send(held.id().holder().node(), new SnapshotPull(held.id(), offset));
     }
 
+    private static Effect.Send probe(Held held, long number) {
+        return new Effect.Send(held.id().holder().node(), DownloadProbe.of(held.id(), number));
+    }
+
+    /** The answer of 0.3.0 to a probe. */
+    private static SnapshotGone answer(Held held, long number) {
+        return new SnapshotGone(DownloadProbe.of(held.id(), number).id());
+    }
+
     /** Delivers a whole snapshot, chunk by chunk. */
     private List<Effect> feed(Held held, Blocks bytes) {
         List<Effect> effects = List.of();
@@ -218,14 +227,6 @@ class SnapshotsTest {
     }
 
     @Test
-    void pullsOneChunkAtATimeOverASlowLink() {
-        Held offer = held(N2, 5, TEN);
-        core.fetch(offer, now);
-
-        assertThat(core.receive(N2, chunk(offer, 0, 4, TEN), now + T / 4)).containsExactly(pull(offer, 4));
-    }
-
-    @Test
     void asksAgainAtTheRightOffsetsWhenTheHolderChangesItsChunkSize() {
         Held offer = held(N2, 5, TEN);
         core.fetch(offer, now);
@@ -237,20 +238,17 @@ class SnapshotsTest {
     }
 
     @Test
-    void retriesAPullAtItsOffsetWithExponentialBackoff() {
+    void repeatsAPullOnlyWhenALaterProbeIsAnswered() {
         Held offer = held(N2, 5, TEN);
         core.fetch(offer, now);
         core.receive(N2, chunk(offer, 0, 4, TEN), now);
-        List<Long> waits = new ArrayList<>();
+        core.receive(N2, chunk(offer, 8, 10, TEN), now);
 
-        for (int i = 0; i < 6; i++) {
-            waits.add((core.wakeAt() - now) / T);
-            now = core.wakeAt();
-            assertThat(core.wake(now - 1)).isEmpty();
-            assertThat(core.wake(now)).containsExactly(pull(offer, 4));
-        }
-
-        assertThat(waits).containsExactly(1L, 2L, 4L, 8L, 8L, 8L);
+        assertThat(core.wake(now + T / 2 - 1)).isEmpty();
+        assertThat(core.wake(now + T / 2)).containsExactly(probe(offer, 1));
+        assertThat(core.wake(now + T)).containsExactly(probe(offer, 2));
+        assertThat(core.receive(N2, answer(offer, 1), now + T)).containsExactly(pull(offer, 4));
+        assertThat(core.receive(N2, answer(offer, 2), now + T)).isEmpty();
     }
 
     @Test
@@ -274,7 +272,8 @@ class SnapshotsTest {
 
         assertThat(core.fetch(offer, now + 50 * T)).isEmpty();
         assertThat(core.receive(N2, chunk(offer, 4, 8, TEN), now + 50 * T)).isEmpty();
-        assertThat(core.wake(core.wakeAt())).containsExactly(pull(offer, 8));
+        core.wake(now + 51 * T);
+        assertThat(core.receive(N2, answer(offer, 1), now + 51 * T)).containsExactly(pull(offer, 8));
     }
 
     @Test
@@ -423,7 +422,7 @@ class SnapshotsTest {
         Held reaches = held(N2, 6, TEN);
         assertThat(core.receive(N2, new SnapshotHeld(reaches), now)).containsExactly(pull(reaches, 0));
         now = core.wakeAt();
-        assertThat(core.wake(now)).containsExactly(pull(reaches, 0));
+        assertThat(core.wake(now)).containsExactly(probe(reaches, 1));
         feed(reaches, TEN);
         core.decoded(at(6), Members.NONE, "image", now);
         core.saved(6);

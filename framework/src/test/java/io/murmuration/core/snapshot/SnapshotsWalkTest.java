@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  */
 class SnapshotsWalkTest {
     private static final int WALKS = Integer.getInteger("murmuration.walks", 150);
-    private static final int STEPS = 1_500;
+    private static final int STEPS = 2_000;
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final long T = TIMEOUT.toNanos();
     private static final SnapshotSettings SETTINGS = new SnapshotSettings(64, TIMEOUT, 4_000);
@@ -318,7 +318,7 @@ class SnapshotsWalkTest {
 
             @Override
             public void send(Effect.Send effect) {
-                if (effect.message() instanceof SnapshotRpc.SnapshotPull pull) {
+                if (effect.message() instanceof SnapshotRpc.SnapshotPull pull && !DownloadProbe.isProbe(pull.id())) {
                     resumed += pull.id().equals(asked) && pull.offset() == askedUpTo ? 1 : 0;
                     asked = pull.id();
                     askedUpTo = pull.offset();

@@ -29,12 +29,17 @@ class StreamedDownloadTest {
     private final ArrayDeque<Effect.Import> unwritten = new ArrayDeque<>();
     private final List<Effect> others = new ArrayList<>();
     private int pulls;
+    private int probes;
     private long now;
 
     private void perform(List<Effect> effects) {
         ArrayDeque<Effect> queue = new ArrayDeque<>(effects);
         for (Effect effect = queue.poll(); effect != null; effect = queue.poll()) {
             if (effect instanceof Effect.Send send && send.message() instanceof SnapshotPull pull) {
+                if (DownloadProbe.isProbe(pull.id())) {
+                    probes++;
+                    continue;
+                }
                 pulls++;
                 long end = pull.offset() + 4;
                 SnapshotChunk chunk =
@@ -90,7 +95,8 @@ class StreamedDownloadTest {
             assertThat(core.wakeAt() - now).isLessThan(SnapshotSender.QUIET_TIMEOUTS * T.toNanos());
             now = core.wakeAt();
             perform(core.wake(now));
-            assertThat(pulls).isEqualTo(before + timeout);
+            assertThat(probes).isEqualTo(timeout);
+            assertThat(pulls).isEqualTo(before);
         }
         assertThat(unwritten).hasSize(2 * SnapshotDownload.WINDOW_MAX);
 

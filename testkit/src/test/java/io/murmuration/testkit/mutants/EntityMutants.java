@@ -122,8 +122,8 @@ final class EntityMutants {
                 Mutant.of("earlier chunk served again", SOURCE, "no download completes")
                         .patch(
                                 "actor/table/ChunkReader.java",
-                                "position.kept().get(offset);",
-                                "position.kept().firstEntry().getValue();")
+                                "return next(position, length);",
+                                "next(position, length); return position.kept().firstEntry().getValue();")
                         .withEntities("CUT")
                         .caughtBy("LIVENESS"),
                 Mutant.of("successor folded before its last rows", SOURCE, "a member of a recovered group diverges")

@@ -209,12 +209,12 @@ final class LogMutants {
                                 "a duplicate is acknowledged before the original is durable")
                         .patch(
                                 FOLLOWER,
-                                "boolean room = room(message.entries());",
+                                "boolean room =",
                                 "boolean again = AppendRule.firstLacking(tail, state.commit(), message.entries())"
-                                        + " == message.entries().size(); boolean room = room(message.entries());")
+                                        + " == message.entries().size(); boolean room =")
                         .patch(
                                 FOLLOWER,
-                                "acknowledge(new Waiting(from.node(), message.sequence(), verified));",
+                                "acknowledge(new Waiting(from.node(), message.sequence(), acknowledged));",
                                 "if (again) { send(from.node(), new LogRpc.Matched(term, message.sequence(),"
                                         + " verified)); }"
                                         + " else { acknowledge(new Waiting(from.node(), message.sequence(),"
@@ -226,7 +226,7 @@ final class LogMutants {
                                 "a follower reports the end of its log as matched")
                         .patch(
                                 FOLLOWER,
-                                "acknowledge(new Waiting(from.node(), message.sequence(), verified));",
+                                "acknowledge(new Waiting(from.node(), message.sequence(), acknowledged));",
                                 "acknowledge(new Waiting(from.node(), message.sequence(), tail.lastIndex()));")
                         .from(557)
                         .caughtBy("COMMITTED_IS_DURABLE", "STATE_MACHINE_SAFETY", "LIVENESS"),

@@ -5,6 +5,7 @@ import java.util.List;
 /** Bugs in sending a message before earlier ones are answered. */
 final class PipelineMutants {
     private static final String TESTS = "io.murmuration.core.model.time.PipelineTest#";
+    private static final String CATCH_UP = "io.murmuration.core.log.LogCatchUpTest#";
 
     private PipelineMutants() {}
 
@@ -35,8 +36,28 @@ final class PipelineMutants {
                                 "read.firstRound > nextRound")
                         .withFaults("DISTANCE")
                         .caughtBy("REAL_TIME"),
+                Mutant.of("timeout taken for loss", "catch-up", "queued entries are sent again")
+                        .patch(
+                                "core/log/Replication.java",
+                                "progress.timedOut();",
+                                "progress.probeFrom(progress.match() + 1);")
+                        .caughtByUnitTest(CATCH_UP + "theQueueShrinksWhenTheBandwidthFalls"),
+                Mutant.of("lagging follower not paced", "catch-up", "heartbeats wait behind entries")
+                        .patch("core/log/Replication.java", "if (lags(progress)) {", "if (false) {")
+                        .caughtByUnitTest(CATCH_UP + "loadBeyondTheBandwidthDelaysNeitherCommitsNorHeartbeats"),
+                Mutant.of("blocked link not probed", "catch-up", "a stopped replica stalls other groups")
+                        .patch("core/log/CatchUpPacer.java", "&& link.isNext(this, now)", "&& false")
+                        .caughtByUnitTest(CATCH_UP + "aReplicaThatStopsDoesNotKeepTheWindowFromOtherGroups"),
+                Mutant.of("earlier probe taken for loss", "catch-up", "queued chunks are sent again")
+                        .patch("core/snapshot/ChunkRequests.java", "request.probesBefore < number", "true")
+                        .caughtByUnitTest("io.murmuration.core.snapshot.SlowDownloadTest#"
+                                + "anOlderHolderIsAskedOnceForEachWholeChunk"),
+                Mutant.of("second snapshot fetched at once", "catch-up", "the state is downloaded twice")
+                        .patch("core/log/Follower.java", "commitAtOffer = commit;", "")
+                        .caughtByUnitTest("io.murmuration.core.log.LogSnapshotTest#"
+                                + "followerWaitsForEntriesBeforeItFetchesASecondSnapshot"),
                 Mutant.of("early chunk discarded", "snapshot transfer", "each reordered chunk costs a timeout")
-                        .patch("core/snapshot/SnapshotDownload.java", "ahead < WINDOW_MAX * chunkBytes", "ahead < 0")
+                        .patch("core/snapshot/SnapshotDownload.java", "|| ahead == 0", "&& ahead == 0")
                         .caughtByUnitTest(
                                 "io.murmuration.core.snapshot.SnapshotsTest#ignoresLateDoubledAndForeignChunks"));
     }

@@ -66,8 +66,8 @@ final class SnapshotMutants {
                                 "a request for a deleted snapshot gets no reply")
                         .patch(
                                 "core/snapshot/SnapshotSender.java",
-                                "if (!id.equals(loading) && (newest == null || !id.equals(newest.id()))) {",
-                                "if (!id.equals(loading) && newest == null) {")
+                                "(newest == null || !id.equals(newest.id()));",
+                                "newest == null;")
                         .caughtByUnitTest("io.murmuration.core.snapshot.SnapshotSenderTest"
                                 + "#repliesGoneToAPullOfAnySnapshotButTheNewest"));
     }
@@ -113,7 +113,7 @@ final class SnapshotMutants {
                                 "download restarts from offset 0",
                                 "snapshot transfer",
                                 "received chunks are requested repeatedly")
-                        .patch(RECEIVER, "new SnapshotPull(current.id(), offset)", "new SnapshotPull(current.id(), 0)")
+                        .patch(RECEIVER, "node(), pull)", "node(), new SnapshotPull(pull.id(), 0))")
                         .from(70)
                         .caughtBy("LIVENESS"),
                 Mutant.of("lost chunk not requested again", "snapshot transfer", "one lost message stalls a download")
@@ -121,7 +121,7 @@ final class SnapshotMutants {
                                 RECEIVER,
                                 "} else if (Deadline.due(current.askAgainAt(), now)) {",
                                 "} else if (Deadline.due(current.askAgainAt(), now) && current.received() < 0) {")
-                        .caughtByUnitTest(TESTS + "retriesAPullAtItsOffsetWithExponentialBackoff"),
+                        .caughtByUnitTest(TESTS + "repeatsAPullOnlyWhenALaterProbeIsAnswered"),
                 Mutant.of(
                                 "newer offer interrupts a download",
                                 "snapshot transfer",

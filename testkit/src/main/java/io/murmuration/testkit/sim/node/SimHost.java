@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.driver.MemoryBudget;
+import io.murmuration.core.model.time.LinkWindows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,7 @@ public final class SimHost {
     private @Nullable SimHeartbeats heartbeats;
     private @Nullable MemoryBudget memory;
     private EntityScans scans = new EntityScans();
+    private LinkWindows linkWindows = new LinkWindows();
     private boolean up;
     private long process;
     private int syncing;
@@ -46,6 +48,7 @@ public final class SimHost {
         process++;
         scans = new EntityScans();
         SimNode first = nodes.get(0);
+        linkWindows = new LinkWindows();
         memory = new MemoryBudget(first.environment().memoryBytesMax(), first::nanos);
         heartbeats = several() ? new SimHeartbeats(this) : null;
         nodes.forEach(SimNode::open);
@@ -76,6 +79,10 @@ public final class SimHost {
 
     EntityScans scans() {
         return scans;
+    }
+
+    LinkWindows linkWindows() {
+        return linkWindows;
     }
 
     /** Whether more than one group runs here. */

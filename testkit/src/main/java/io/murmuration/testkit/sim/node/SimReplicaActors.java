@@ -79,6 +79,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 this::inBackground,
                 environment.effects(node));
         this.log = new ReplicatedLog(replica.self(), logSettings(), journal);
+        log.shareLinks(node.host().linkWindows());
         this.logDriver = new LogDriver(replica, log, memory, new SimActor(node, ActorKind.LOG) {
             @Override
             public void beforeEffect(Object effect) {
@@ -91,7 +92,8 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 : new SnapshotSettings(
                         environment.limits().chunkBytes(), group.electionTimeout(), NodeLimits.SNAPSHOT_BYTES_MAX);
         Held held = newest == null ? null : held(replica, newest.last(), Objects.requireNonNull(newestBytes), settings);
-        Snapshots core = new Snapshots(replica.self(), settings, held);
+        Snapshots core =
+                new Snapshots(replica.self(), settings, held, node.host().linkWindows());
         this.snapshots = tables == null
                 ? new SimSnapshots(node, replica, core, journal.founded())
                 : new SimTableSnapshots(node, replica, core, journal.founded(), tables);

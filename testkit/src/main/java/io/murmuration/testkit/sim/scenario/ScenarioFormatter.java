@@ -58,6 +58,12 @@ final class ScenarioFormatter {
         if (rpc instanceof SnapshotRpc.SnapshotHeld reply) {
             return "I hold " + of(reply.snapshot());
         }
+        if (rpc instanceof SnapshotRpc.SnapshotPull probe && probe.id().index() < 0) {
+            return "download probe";
+        }
+        if (rpc instanceof SnapshotRpc.SnapshotChunk answer && answer.id().index() < 0) {
+            return "answer to a download probe";
+        }
         if (rpc instanceof SnapshotRpc.SnapshotPull ask) {
             return "send " + of(ask.id()) + " from byte " + ask.offset();
         }

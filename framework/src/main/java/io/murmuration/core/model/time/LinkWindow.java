@@ -1,0 +1,161 @@
+package io.murmuration.core.model.time;
+
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Limits the bytes of catch-up that all groups of a node have on one connection, so that heartbeats and requests wait
+ * about T/5 behind them. Transfers that do not fit take turns. It affects only when a message is sent.
+ *
+ * <p>A connection delivers in order, so the answer to any message shows that all earlier ones have left it. A transfer
+ * that stops therefore has nothing to release. Thread-safe.
+ */
+public final class LinkWindow {
+    /** The smallest piece into which a transfer is cut, so that headers stay a small part of it. */
+    public static final int PIECE_BYTES_MIN = 4 << 10;
+    /** The first and smallest window, which a link of 50 kB/s carries in a sixth of a second. */
+    private static final long BYTES_MIN = 2L * PIECE_BYTES_MIN;
+
+    private static final long BYTES_MAX = 8L << 20;
+    /** Limits the growth in one round trip, because a traffic shaper lets a first burst pass at full speed. */
+    private static final double GROWTH_MAX = 4;
+    /** After this many T without an arrival, the bandwidth is measured again. */
+    private static final int IDLE_TIMEOUTS = 10;
+
+    /** A message on the link. {@code queued} counts it and the bytes before it when it was sent. */
+    private record Piece(long end, long bytes, long queued, boolean alone, long sentAt) {}
+
+    private record Turn(long bytes, long expiresAt) {}
+
+    private final ArrayDeque<Piece> pieces = new ArrayDeque<>();
+    private final Map<Object, Turn> waiting = new LinkedHashMap<>();
+    private long limit = BYTES_MIN;
+    private long sent;
+    private long arrived;
+    private long arrivedAt;
+    /** The part of a round trip that this window does not cause: distance, and other load. */
+    private long baseNanos;
+
+    private long shortestNanos = Long.MAX_VALUE;
+    /** The round trip of an empty message; 0 if it is unknown. */
+    private long distanceNanos;
+
+    private long timelyAt;
+
+    /** When a transfer that was not admitted must ask again, to keep its place. */
+    public static long askAgainAt(long timeout, long now) {
+        return Deadline.after(now, timeout / 50);
+    }
+
+    /** The size that the next message should have. */
+    public synchronized long pieceBytes(long timeout, long now) {
+        if (now - arrivedAt >= IDLE_TIMEOUTS * timeout) {
+            restart();
+        }
+        return Math.max(PIECE_BYTES_MIN, limit / Math.max(3, waiting.size()));
+    }
+
+    /**
+     * Counts a message as sent if at least half of it fits, or if the link is empty. Otherwise the transfer waits in
+     * line, and no later one takes the room that it needs.
+     *
+     * @return the position after the message, or 0 if it must wait
+     */
+    public synchronized long admit(Object transfer, long bytes, long timeout, long now) {
+        long ahead = sent - arrived;
+        for (var each = waiting.entrySet().iterator(); each.hasNext() && ahead <= limit; ) {
+            Map.Entry<Object, Turn> other = each.next();
+            if (other.getKey().equals(transfer)) {
+                break;
+            } else if (Deadline.due(other.getValue().expiresAt(), now)) {
+                each.remove();
+            } else {
+                ahead += other.getValue().bytes();
+            }
+        }
+        if (ahead > 0 && ahead + bytes / 2 > limit) {
+            waiting.put(transfer, new Turn(bytes, Deadline.after(now, timeout / 2)));
+            return 0;
+        }
+        waiting.remove(transfer);
+        sent += bytes;
+        pieces.add(new Piece(sent, bytes, sent - arrived, pieces.isEmpty(), now));
+        return sent;
+    }
+
+    /** Gives up a place in the line. */
+    public synchronized void leave(Object transfer) {
+        waiting.remove(transfer);
+    }
+
+    /** Whether this transfer is next in line. It must then probe the link, whose messages may never be answered. */
+    public synchronized boolean isNext(Object transfer, long now) {
+        for (var each = waiting.entrySet().iterator(); each.hasNext(); each.remove()) {
+            Map.Entry<Object, Turn> first = each.next();
+            if (!Deadline.due(first.getValue().expiresAt(), now)) {
+                return first.getKey().equals(transfer);
+            }
+        }
+        return false;
+    }
+
+    /** The position of a probe that is sent now. */
+    public synchronized long position() {
+        return sent;
+    }
+
+    /** Records the answer to the message or probe at this position. */
+    public synchronized void arrived(long position, long timeout, long now) {
+        Piece last = null;
+        while (!pieces.isEmpty() && pieces.element().end() <= position) {
+            last = pieces.remove();
+            long trip = now - last.sentAt();
+            shortestNanos = Math.min(shortestNanos, trip);
+            // Capped, because windows that share a bottleneck would take each other's queues for distance.
+            baseNanos = Math.min(trip, last.alone() ? Math.max(timeout / 2, shortestNanos) : baseNanos);
+        }
+        if (last != null) {
+            arrived = last.end();
+            arrivedAt = now;
+            resize(last, timeout, now);
+        }
+    }
+
+    /** Like {@link #arrived}, for an answer that may have overtaken messages, and so measures nothing. */
+    public synchronized void passed(long position) {
+        while (!pieces.isEmpty() && pieces.element().end() <= position) {
+            arrived = pieces.remove().end();
+        }
+    }
+
+    /** Learns the distance, which the round trip of one large entry does not tell from a lack of bandwidth. */
+    public synchronized void learnDistance(RoundTrips trips) {
+        distanceNanos = distanceNanos == 0 ? trips.base() : Math.min(distanceNanos, trips.base());
+    }
+
+    /** Shrinks only after T without a timely answer, as CoDel does: a pause or a busy peer is not a standing queue. */
+    private void resize(Piece piece, long timeout, long now) {
+        long trip = Math.max(1, now - piece.sentAt());
+        long allowed = baseNanos + timeout / 5;
+        long fitting = (long) (piece.queued() * Math.min(GROWTH_MAX, (double) allowed / trip));
+        if (trip < (piece.alone() ? Math.min(timeout, distanceNanos + timeout / 4) : baseNanos + timeout / 20)) {
+            // Without a queue, the window of a distant link doubles, as far as this piece is a fair sample.
+            fitting = Math.max(fitting, piece.queued() + Math.min(piece.queued(), 4 * piece.bytes()));
+        }
+        fitting = Math.max(BYTES_MIN, Math.min(BYTES_MAX, fitting));
+        if (trip <= allowed) {
+            limit = Math.max(limit, fitting);
+            timelyAt = now;
+        } else if (now - timelyAt >= timeout) {
+            limit = Math.min(limit, fitting);
+        }
+    }
+
+    /** Forgets the bandwidth, because the connection may be another one. */
+    public synchronized void restart() {
+        limit = BYTES_MIN;
+        shortestNanos = Long.MAX_VALUE;
+        distanceNanos = 0;
+    }
+}
