@@ -34,8 +34,8 @@ final class QueryTracker {
     /** The maximum number of pending queries. */
     static final int QUERIES_MAX = 10_000;
 
-    /** An unanswered query is retried elsewhere after 2 T, then 4 T, then 8 T. */
-    private static final int DOUBLINGS_MAX = 2;
+    /** An unanswered query is retried elsewhere after T, and then after twice as long each time, up to 8 T. */
+    private static final int DOUBLINGS_MAX = 3;
     /** How long a node is skipped after a timeout or refusal, in T. After that, a single query probes it. */
     private static final int AVOIDED_FOR = 4;
 
@@ -183,7 +183,7 @@ final class QueryTracker {
             asked.waiting = true;
             unsent.remove(asked.request.number());
             long held = asked.hold == null ? 0 : asked.hold.toNanos();
-            schedule(asked, now + held + ((2 * settings.tNanos()) << Math.min(asked.tries, DOUBLINGS_MAX)));
+            schedule(asked, now + held + (settings.tNanos() << Math.min(asked.tries, DOUBLINGS_MAX)));
             retries += Math.min(asked.tries, 1);
             asked.tries++;
             long timeoutMillis = Math.max(1, (asked.request.deadline() - now) / 1_000_000);

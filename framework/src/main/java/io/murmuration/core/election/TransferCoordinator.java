@@ -5,6 +5,7 @@ import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -114,31 +115,37 @@ final class TransferCoordinator {
             return;
         }
         Collection<VoterStatus> heard = voters.apply(now);
-        Optional<Peer> chosen = to == null
-                ? best(heard)
-                : SuccessorRule.furthest(heard.stream()
-                        .filter(status -> status.peer().node().equals(to))
-                        .toList());
+        List<VoterStatus> named =
+                heard.stream().filter(status -> status.peer().node().equals(to)).toList();
+        Optional<Peer> chosen = to == null ? best(heard) : SuccessorRule.furthest(lag.caughtUp(named));
         if (chosen.isPresent()) {
             choose(chosen.get(), now);
         } else if (now - earlyUntil < 0) {
             early = request;
         } else {
-            answer(new HandOverStep.Nobody(noSuccessorReason(to, heard)));
+            answer(refusal(to, named));
         }
     }
 
-    private static String noSuccessorReason(@Nullable String to, Collection<VoterStatus> heard) {
+    private static HandOverStep refusal(@Nullable String to, List<VoterStatus> named) {
         if (to == null) {
-            return "No other voter is healthy and answers heartbeats, so none can lead. Start another voter and retry.";
+            return new HandOverStep.Nobody(
+                    "No other voter is healthy and answers heartbeats, so none can lead. Start another voter and"
+                            + " retry.");
+        } else if (named.isEmpty()) {
+            return new HandOverStep.NotYet(
+                    to + " does not answer heartbeats, so it cannot lead. Check that it is running, or choose another"
+                            + " voter.",
+                    true);
+        } else if (named.get(0).fit()) {
+            return new HandOverStep.NotYet(
+                    to + " has applied the log only up to index "
+                            + named.get(0).said().applied() + ". The transfer starts when it has caught up.",
+                    false);
         }
-        boolean unhealthy =
-                heard.stream().anyMatch(status -> status.peer().node().equals(to));
-        return unhealthy
-                ? to + " reports that it is shutting down, or that its disk, Log or fold is stalled, so it should not"
-                        + " lead. Check that node, or choose another voter."
-                : to + " does not answer heartbeats, so it cannot lead. Check that it is running, or choose another"
-                        + " voter.";
+        return new HandOverStep.Nobody(
+                to + " reports that it is shutting down, or that its disk, Log or fold is stalled, so it should not"
+                        + " lead. Check that node, or choose another voter.");
     }
 
     private Optional<Peer> best(Collection<VoterStatus> heard) {

@@ -85,7 +85,7 @@ final class Leader {
     /** Whether the group is quiescent and nothing has been appended since. */
     private boolean quiescent;
 
-    /** Whether the group is new: it has never accepted a command. */
+    /** Whether the group is new: it is young, and has never accepted a command. */
     private boolean beforeFirstCommand;
 
     private record Read(String client, ReadIndex message) {}
@@ -109,7 +109,7 @@ final class Leader {
         replication.probeAll(at.nanos());
         this.askAt = at.nanos();
         this.clocks = at;
-        this.beforeFirstCommand = hasNoCommand(state.tail());
+        this.beforeFirstCommand = hasNoCommand(state.tail()) && isYoung(state, at.millis());
         this.activation = new FeatureActivation(state, term, this::mayActivate, this::appendMembers, at.nanos());
         this.coordinator = new MembershipCoordinator(
                 state,
@@ -120,6 +120,14 @@ final class Leader {
                 activation::versionOf,
                 new EntryId(noOp, term),
                 at.nanos());
+    }
+
+    /** An older group has had the time for its first activation, and may now be in a rolling upgrade. */
+    private static boolean isYoung(LogState state, long millis) {
+        long ageMax = 2
+                * FeatureActivation.ANNOUNCE_TIMEOUTS
+                * state.settings().electionTimeout().toMillis();
+        return state.tail().lastIndex() == 0 || millis - state.tail().entry(1).timeMillis() < ageMax;
     }
 
     private static boolean hasNoCommand(LogTail tail) {
@@ -165,10 +173,12 @@ final class Leader {
         if (beforeFirstCommand && activation.expectsVersion(now)) {
             return true;
         }
-        return state.members().featureLevel() < state.settings().capabilities().featureLevel()
-                && (beforeFirstCommand
-                        || state.settings().capabilities().dryRuns()
-                        || !message.proposals().stream().allMatch(each -> isActive(each.command())))
+        int active = state.members().featureLevel();
+        // Every fold works from this level on, so a rolling upgrade holds no command back.
+        boolean foldMayNeedIt = active < FeatureLevel.MANAGED_STATE
+                && (beforeFirstCommand || state.settings().capabilities().dryRuns());
+        return active < state.settings().capabilities().featureLevel()
+                && (foldMayNeedIt || !message.proposals().stream().allMatch(each -> isActive(each.command())))
                 && activation.expectsLevel(now);
     }
 

@@ -94,6 +94,11 @@ final class LeadershipTransfer {
             chosen(chosen.to(), now);
         } else if (step instanceof HandOverStep.Nobody nobody && phase == Phase.ASKING) {
             end(new AdminResponse.Declined(nobody.why()), false);
+        } else if (step instanceof HandOverStep.NotYet later && phase == Phase.ASKING) {
+            // A target that has sent the request is running, although its replica may still be starting.
+            boolean waits = !later.silent()
+                    || waiters.stream().anyMatch(each -> each.node().equals(wanted));
+            end(waits ? new AdminResponse.InProgress(later.why()) : new AdminResponse.Declined(later.why()), false);
         }
     }
 

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface HandOverStep {
     /**
-     * From Log: asks Election to choose the target. Election replies with {@link Chosen} or {@link Nobody}.
+     * From Log: asks Election to choose the target. Election replies with {@link Chosen}, {@link NotYet} or
+     * {@link Nobody}.
      *
      * @param to the name of a voter, or null for the most suitable one
      */
@@ -26,6 +27,14 @@ public sealed interface HandOverStep {
      * @param why the problem and its remedy, in full sentences
      */
     record Nobody(String why) implements HandOverStep {}
+
+    /**
+     * From Election: the named target cannot lead yet.
+     *
+     * @param why the problem, in full sentences
+     * @param silent whether it does not answer heartbeats; otherwise it is still applying its log
+     */
+    record NotYet(String why, boolean silent) implements HandOverStep {}
 
     /**
      * From Log: the target holds the whole log, so no voter can refuse it as out of date. Election then tells it to

@@ -47,11 +47,11 @@ final class LongPollTest {
             answerFrom(member);
             assertThat(target(ask(HELD))).isEqualTo(member);
         }
-        assertThat(tracker.wakeAt()).isEqualTo(8 * T);
+        assertThat(tracker.wakeAt()).isEqualTo(7 * T);
 
         List<Effect> out = new ArrayList<>();
-        tracker.retry(8 * T);
-        tracker.send(8 * T, out);
+        tracker.retry(7 * T);
+        tracker.send(7 * T, out);
 
         assertThat(target(out)).isNotEqualTo(member);
     }

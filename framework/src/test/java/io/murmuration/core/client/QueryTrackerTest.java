@@ -178,9 +178,9 @@ class QueryTrackerTest {
         ask(Duration.ofMillis(1_500));
         assertThat(one().rpc().timeoutMillis()).isEqualTo(1_500);
 
-        pass(T.multipliedBy(2));
+        pass(T);
 
-        assertThat(one().rpc().timeoutMillis()).isEqualTo(500);
+        assertThat(one().rpc().timeoutMillis()).isEqualTo(1_000);
     }
 
     @Test

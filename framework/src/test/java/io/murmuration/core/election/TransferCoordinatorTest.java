@@ -118,8 +118,10 @@ final class TransferCoordinatorTest {
                         "n3 reports that it is shutting down, or that its disk, Log or fold is stalled, so it should"
                                 + " not lead. Check that node, or choose another voter.")));
         assertThat(silent)
-                .containsExactly(says(new Nobody("n2 does not answer heartbeats, so it cannot lead. Check that it is"
-                        + " running, or choose another voter.")));
+                .containsExactly(says(new HandOverStep.NotYet(
+                        "n2 does not answer heartbeats, so it cannot lead. Check that it is"
+                                + " running, or choose another voter.",
+                        true)));
         assertThat(best).hasSize(1);
         assertThat(((Effect.HandOver) best.get(0)).step()).isInstanceOf(Nobody.class);
     }
@@ -142,7 +144,22 @@ final class TransferCoordinatorTest {
         assertThat(beats.only(Effect.HandOver.class))
                 .singleElement()
                 .extracting(Effect.HandOver::step)
-                .isInstanceOf(Nobody.class);
+                .isInstanceOfSatisfying(
+                        HandOverStep.NotYet.class,
+                        step -> assertThat(step.silent()).isTrue());
+    }
+
+    @Test
+    void namedTargetIsChosenOnlyWhenItHasReplayedItsLog() {
+        beats.pass(T.multipliedBy(3), well(), new Says(N2, END, 2, true, 0));
+        List<Effect> replaying = step(new Wanted("n2"));
+        beats.pass(T, well(), new Says(N2, END, 9, true, 0));
+
+        assertThat(replaying)
+                .containsExactly(says(new HandOverStep.NotYet(
+                        "n2 has applied the log only up to index 2. The transfer starts when it has caught up.",
+                        false)));
+        assertThat(step(new Wanted("n2"))).containsExactly(says(new Chosen(N2)));
     }
 
     @Test

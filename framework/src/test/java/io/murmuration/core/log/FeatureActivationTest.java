@@ -250,6 +250,25 @@ class FeatureActivationTest {
     }
 
     @Test
+    void aRollingUpgradeHoldsBackNoCommandThatTheActiveLevelAllows() {
+        ReplicatedLog log = leader(THREE.withFeatureLevel(FeatureLevel.PENDING_WORK), FeatureLevel.LATEST);
+
+        assertThat(refusals(log, TAGGED, 0)).isEmpty();
+    }
+
+    @Test
+    void theFirstCommandOfAnOldGroupDoesNotWaitForAnActivation() {
+        ReplicatedLog log = leader(THREE, FeatureLevel.LATEST);
+        Encoded plain = new Encoded(0, "Join", new byte[] {0});
+        assertThat(refusals(log, plain, 0)).containsExactly(Refusal.OVERLOADED);
+
+        log.fence(TERM + 1, 2, 0);
+        log.lead(TERM + 1, new Moment(0, 60_000));
+
+        assertThat(refusals(log, plain, 0)).isEmpty();
+    }
+
+    @Test
     void anIdempotencyKeyDoesNotLowerTheLevelThatItsCommandNeeds() {
         ReplicatedLog log = leader(THREE.withFeatureLevel(FeatureLevel.MANAGED_STATE), FeatureLevel.MANAGED_STATE);
         Encoded later = new Encoded(FeatureLevel.PENDING_WORK, "Join", new byte[] {0});

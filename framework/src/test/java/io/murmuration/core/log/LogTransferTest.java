@@ -366,6 +366,30 @@ class LogTransferTest {
     }
 
     @Test
+    void transferWaitsForATargetThatReplaysItsLog() {
+        committed();
+        ordered("a");
+
+        assertThat(response(log.handOver(3, new HandOverStep.NotYet("a replays.", false), 0)))
+                .isEqualTo(new AdminResponse.InProgress("a replays."));
+    }
+
+    @Test
+    void transferWaitsForASilentTargetOnlyIfThatHasAskedItself() {
+        HandOverStep silent = new HandOverStep.NotYet("a is silent.", true);
+        AdminRequest request = new AdminRequest.TransferLeadership("a");
+        committed();
+        ordered("a");
+        assertThat(response(log.handOver(3, silent, 0))).isInstanceOf(AdminResponse.Declined.class);
+
+        Ticket ticket =
+                Logs.ticket(log.control(peer("a"), new Control(Logs.GATEWAY_ID, 9, request, 10_000, null), START));
+        log.control(peer("a"), new Control(Logs.GATEWAY_ID, 9, request, 10_000, ticket), START);
+
+        assertThat(response(log.handOver(3, silent, 0))).isInstanceOf(AdminResponse.InProgress.class);
+    }
+
+    @Test
     void transferWithoutATargetCompletesWhenThisNodeStopsLeading() {
         committed();
         ordered(null);
