@@ -2,10 +2,12 @@ package io.murmuration.tool.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.tool.admin.NodeReport.ReplicaReport;
-import io.murmuration.tool.admin.StopRule.Blocker;
-import io.murmuration.tool.admin.StopRule.Reason;
-import io.murmuration.tool.admin.StopRule.Survey;
+import io.murmuration.actor.status.NodeReport;
+import io.murmuration.actor.status.NodeReport.ReplicaReport;
+import io.murmuration.actor.status.StopRule;
+import io.murmuration.actor.status.StopRule.Blocker;
+import io.murmuration.actor.status.StopRule.Reason;
+import io.murmuration.actor.status.StopRule.Survey;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -81,7 +83,8 @@ public final class OkToStopCommand extends RemoteCommand {
                 List<Answer> answers = askAll();
                 List<Blocker> blockers = judge(answers, Map.of());
                 // A count of entries does not tell how long a voter needs for them, so it has to show that.
-                Map<String, Long> committed = committed(answers);
+                Map<String, Long> committed =
+                        StopRule.committed(answers.stream().flatMap(Answer::replicas));
                 List<Blocker> lagging = blockers.isEmpty() ? judge(answers, committed) : List.of();
                 if (!lagging.isEmpty()) {
                     pause(electionTimeout(
@@ -182,13 +185,6 @@ public final class OkToStopCommand extends RemoteCommand {
         return answers.stream()
                 .flatMap(answer -> Stream.ofNullable(answer.failure()))
                 .toList();
-    }
-
-    /** The highest commit index of each group, by its id. */
-    private static Map<String, Long> committed(List<Answer> answers) {
-        return answers.stream()
-                .flatMap(Answer::replicas)
-                .collect(Collectors.toMap(ReplicaReport::id, ReplicaReport::commit, Math::max));
     }
 
     private Duration electionTimeout(List<Answer> answers, String group) {

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.tool.admin.StopRule.Blocker;
-import io.murmuration.tool.admin.StopRule.Survey;
+import io.murmuration.actor.status.NodeReport;
+import io.murmuration.actor.status.StopRule;
+import io.murmuration.actor.status.StopRule.Blocker;
+import io.murmuration.actor.status.StopRule.Survey;
 import io.murmuration.tool.cli.Output;
 import java.util.HashSet;
 import java.util.List;

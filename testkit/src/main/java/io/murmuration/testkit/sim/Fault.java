@@ -168,5 +168,21 @@ public enum Fault {
      *
      * @since 0.3.0
      */
-    DAMAGED_TABLE
+    DAMAGED_TABLE,
+    /**
+     * Links are cut in one or both directions, links and disks become slow, and nodes die, one after another and
+     * without healing. Callers that reach a healthy majority must be served meanwhile. Such a run has at least three
+     * nodes, no other faults, and lasts for at least 40 election timeouts.
+     *
+     * @since 0.4.0
+     */
+    LASTING_FAULTS,
+    /**
+     * Not a fault: an operator restarts or upgrades each node that {@code ok-to-stop} allows, and drains the nodes of a
+     * service. No call may take longer than two election timeouts. Such a run has at least three nodes, no faults, and
+     * lasts for at least 40 election timeouts.
+     *
+     * @since 0.4.0
+     */
+    PLANNED_WORK
 }

@@ -521,10 +521,16 @@ public final class SimulatedCluster<S> {
                 electionTimeout,
                 checks.tracking(Kind.ALWAYS, invariants));
         Trace lines = new Trace(trace);
+        Set<Fault> allowed = EnumSet.noneOf(Fault.class);
+        allowed.addAll(faults);
+        if (!syncDelay.isZero()) {
+            // No majority has healthy disks.
+            allowed.removeAll(Set.of(Fault.LASTING_FAULTS, Fault.PLANNED_WORK));
+        }
         Simulation simulation = new Simulation(
                 group,
                 groups == 0 && seesReplies(application.workload()) ? 1 : groups,
-                faults,
+                allowed,
                 callers,
                 application,
                 seed,

@@ -82,6 +82,8 @@ final class Mutants {
         all.addAll(EntityMutants.folds());
         all.addAll(EntityMutants.pages());
         all.addAll(EntityMutants.unreadable());
+        all.addAll(AvailabilityMutants.lastingFaults());
+        all.addAll(AvailabilityMutants.plannedWork());
         return all;
     }
 }

@@ -11,6 +11,7 @@ import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +26,8 @@ final class ActivationChecker {
 
     private final SimGroup group;
     private final ConfigurationTracker configurations;
-    /** By node: when it last took a step while it allowed the latest level. */
-    private final Map<String, Long> allowedAt = new HashMap<>();
+    /** By node: when it last took a step while it allowed the latest level, or -1. */
+    private final long[] allowedAt;
 
     /** By node and machine version: when it last took a step while its release had that version. */
     private final Map<String, NavigableMap<Integer, Long>> supportedAt = new HashMap<>();
@@ -36,6 +37,8 @@ final class ActivationChecker {
 
     ActivationChecker(SimGroup group, ConfigurationTracker configurations) {
         this.group = group;
+        this.allowedAt = new long[group.names().size()];
+        Arrays.fill(allowedAt, -1);
         this.configurations = configurations;
     }
 
@@ -47,7 +50,7 @@ final class ActivationChecker {
                     .put(version, node.environment().now());
         }
         if (node.up() && node.environment().featureLevel(node) > FeatureLevel.BASE) {
-            allowedAt.put(node.name(), node.environment().now());
+            allowedAt[node.number()] = node.environment().now();
         }
     }
 
@@ -107,9 +110,9 @@ final class ActivationChecker {
     }
 
     private void requireAllowed(SimNode leader, Entry entry, Peer member) {
-        Long at = allowedAt.get(member.node());
+        long at = allowedAt[group.names().indexOf(member.node())];
         require(
-                at != null
+                at >= 0
                         && leader.environment().now() - at
                                 <= CONFIRMATION_TIMEOUTS
                                         * group.electionTimeout().toNanos(),

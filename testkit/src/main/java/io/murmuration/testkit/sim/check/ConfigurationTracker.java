@@ -46,8 +46,8 @@ public final class ConfigurationTracker {
      * The configurations that a node may have used for a quorum in this step, since it may change them after a
      * decision.
      */
-    Set<Members> countedBy(SimNode node) {
-        return new LinkedHashSet<>(List.of(before[node.number()], inForce[node.number()]));
+    List<Members> countedBy(SimNode node) {
+        return List.of(before[node.number()], inForce[node.number()]);
     }
 
     /** The initial configuration and those that any node is using. */

@@ -300,7 +300,14 @@ final class LogChecker {
                         + ", but only " + committed.size() + " entries are committed.");
             }
         }
-        requireDurable(entries.get(entries.size() - 1).index(), node.name() + " treats it as committed");
+        long last = entries.get(entries.size() - 1).index();
+        // The node's own configuration is the likely one, and cheaper to try than all.
+        if (last > (safe.isEmpty() ? 0 : safe.lastKey())
+                && onDisks(last, committed.get((int) last - 1), configurations.of(node))) {
+            safe.put(last, configurations.of(node));
+            return;
+        }
+        requireDurable(last, node.name() + " treats it as committed");
     }
 
     /**

@@ -21,7 +21,8 @@ public final class QuiescenceChecker {
             Fault.ONE_WAY,
             Fault.PAUSE,
             Fault.SLOW_MAILBOX,
-            Fault.CLOCK_DRIFT);
+            Fault.CLOCK_DRIFT,
+            Fault.LASTING_FAULTS);
 
     private final boolean enforced;
     private final @Nullable Quiescent[] quiescent;

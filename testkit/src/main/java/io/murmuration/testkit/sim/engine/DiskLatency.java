@@ -34,6 +34,10 @@ public final class DiskLatency {
         slowUntil[node.number()] = Math.max(slowUntil[node.number()], until);
     }
 
+    public boolean isSlow(SimNode node, long now) {
+        return slowUntil[node.number()] > now;
+    }
+
     /** Adds this many nanoseconds to every fsync of the run. */
     public void delaySyncs(long nanos) {
         syncDelay = nanos;
@@ -48,7 +52,7 @@ public final class DiskLatency {
         if (!calm && random.chance(profile.slowSync)) {
             lasting += random.around(profile.timeout);
         }
-        if (!calm && slowUntil[node.number()] > now) {
+        if (!calm && isSlow(node, now)) {
             lasting += slowness.between(profile.timeout, 2 * profile.timeout + profile.timeout / 2);
         }
         return lasting + stalled.rest(node, ActorKind.STORE, now);

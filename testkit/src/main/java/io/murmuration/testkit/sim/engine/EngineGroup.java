@@ -1,7 +1,14 @@
 package io.murmuration.testkit.sim.engine;
 
 import io.murmuration.actor.Wire;
+import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Rpc;
+import io.murmuration.core.model.SnapshotRpc;
+import io.murmuration.testkit.sim.check.CatchUpChecker;
 import io.murmuration.testkit.sim.check.RaftChecker;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.Environment;
@@ -13,6 +20,7 @@ import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
 import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.node.SteadyLoad;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +30,13 @@ import org.jspecify.annotations.Nullable;
  * events, and always has a checker of Raft's rules. Not thread-safe.
  */
 public abstract class EngineGroup implements Environment {
+    private static final int HEADER_BYTES = 100;
+
+    /** Without entities, a simulated snapshot has a few kilobytes, and stands for a larger one. */
+    private static final int CHUNK_SCALE = 100;
+
     protected final SimEngine engine;
+    private final CatchUpChecker catchUp = new CatchUpChecker();
     private final FaultProfile profile;
     private final int place;
     private final SimGroup group;
@@ -34,6 +48,7 @@ public abstract class EngineGroup implements Environment {
     /** By node, sender and receiver: when the last local message arrives. */
     private final long[] localAt;
 
+    private final String[] senderNames;
     private @Nullable SimObserver incidentChecker;
 
     /**
@@ -48,6 +63,7 @@ public abstract class EngineGroup implements Environment {
         this.mailboxes = engine.random("mailboxes");
         this.crashes = engine.random("crashes");
         this.crashChance = crashChance;
+        this.senderNames = new String[group.names().size() * ActorKind.COUNT];
         this.localAt = new long[group.names().size() * ActorKind.COUNT * ActorKind.COUNT];
     }
 
@@ -102,7 +118,7 @@ public abstract class EngineGroup implements Environment {
     @Override
     public void post(SimNode node, ActorKind from, ActorKind to, Object message) {
         int channel = (node.number() * ActorKind.COUNT + from.slot()) * ActorKind.COUNT + to.slot();
-        long at = now() + mailboxDelay();
+        long at = now() + workLeft(node, from) + mailboxDelay();
         if (!engine.isCalm() && mailboxes.chance(profile.late)) {
             at += mailboxes.around(20 * FaultProfile.MILLI);
         }
@@ -126,12 +142,25 @@ public abstract class EngineGroup implements Environment {
 
     @Override
     public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
-        SimNode receiver = node(other);
-        long at = engine.network().arrival(node, from, receiver, to, now());
+        long busy = workLeft(node, from);
+        if (busy > 0) {
+            engine.later(node, from, busy, "", () -> send(node, from, node(other), to, message));
+        } else {
+            send(node, from, node(other), to, message);
+        }
+    }
+
+    private void send(SimNode node, ActorKind from, SimNode receiver, ActorKind to, Wire message) {
+        long at = engine.network().arrival(node, from, receiver, to, bytesOf(message), now());
         if (at == SimNetwork.LOST) {
             return;
         }
-        String sender = (from == ActorKind.HEARTBEATS ? node.name() : node.label()) + "/" + from.word();
+        if (profile.steady != null
+                && receiver.hears(to)
+                && !engine.network().isCut(receiver.number(), node.number(), now())) {
+            catchUp.sent(node, receiver, message.body());
+        }
+        String sender = senderName(node, from);
         engine.add(at, receiver, Event.ANY_INSTANCE, sender, to, message);
         long again = engine.network().secondArrival(at);
         // Pekko delivers at most once. Only that allows a refused proposal to be reported as not applied.
@@ -141,6 +170,64 @@ public abstract class EngineGroup implements Environment {
         SimNode neighbour = message.group() == null || to == ActorKind.GROUP ? receiver : strayReceiver(receiver);
         if (neighbour != receiver) {
             engine.add(at, neighbour, Event.ANY_INSTANCE, sender, to, message);
+        }
+    }
+
+    private String senderName(SimNode node, ActorKind from) {
+        int slot = node.number() * ActorKind.COUNT + from.slot();
+        if (senderNames[slot] == null) {
+            senderNames[slot] = (from == ActorKind.HEARTBEATS ? node.name() : node.label()) + "/" + from.word();
+        }
+        return senderNames[slot];
+    }
+
+    private long bytesOf(Wire message) {
+        Rpc body = ClientRpc.Relayed.unwrap(message.body());
+        long bytes = HEADER_BYTES;
+        if (body instanceof LogRpc.AppendEntries append) {
+            bytes += Entry.size(append.entries());
+        } else if (body instanceof SnapshotRpc.SnapshotChunk chunk) {
+            bytes += chunk.bytes().size() * (group.hasEntities() ? 1 : CHUNK_SCALE);
+        } else if (body instanceof ClientRpc.Propose propose) {
+            for (ClientRpc.Proposal proposal : propose.proposals()) {
+                bytes += proposal.command().size();
+            }
+        }
+        return bytes;
+    }
+
+    public CatchUpChecker catchUp() {
+        return catchUp;
+    }
+
+    /** Only callers' commands take time, because the load does not limit an application's timers and effects. */
+    @Override
+    public void folded(SimNode node, long index) {
+        SteadyLoad steady = profile.steady;
+        ReplicatedLog log = steady == null || engine.isCalm() ? null : node.log();
+        if (steady != null
+                && log != null
+                && index > log.base().index()
+                && log.entry(index).payload() instanceof Payload.Proposed) {
+            long end = now() + workLeft(node, ActorKind.MACHINE) + steady.foldNanos();
+            engine.stalled().begin(node, ActorKind.MACHINE, now(), end);
+        }
+    }
+
+    /** The messages of a step leave when its folds have ended. */
+    private long workLeft(SimNode node, ActorKind actor) {
+        return actor == ActorKind.MACHINE && profile.steady != null
+                ? engine.stalled().rest(node, actor, now())
+                : 0;
+    }
+
+    @Override
+    public void snapshotWork(SimNode node, String what, Runnable end) {
+        SteadyLoad steady = profile.steady;
+        if (steady == null || engine.isCalm()) {
+            aside(node, what, end);
+        } else {
+            engine.later(node, ActorKind.CALLER, mailboxes.between(0, steady.snapshotNanos()), " " + what, end);
         }
     }
 

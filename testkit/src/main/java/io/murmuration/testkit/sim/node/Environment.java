@@ -52,6 +52,14 @@ public interface Environment {
     /** Runs background or disk work after a delay, unless the process dies first. */
     void aside(SimNode node, String what, Runnable end);
 
+    /** Like {@link #aside}, for work on a whole snapshot. */
+    default void snapshotWork(SimNode node, String what, Runnable end) {
+        aside(node, what, end);
+    }
+
+    /** A node's Machine has folded a command of the entry at this index, which may keep it busy. */
+    default void folded(SimNode node, long index) {}
+
     /** Whether the node's Store deletes obsolete records now. It may do so later, or never. */
     default boolean deletes(SimNode node) {
         return node.random().nextBoolean();

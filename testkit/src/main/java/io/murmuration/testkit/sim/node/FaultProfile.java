@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The faults, rates and limits of one run, chosen randomly from its seed. One run in eight has no faults. In the
@@ -80,6 +81,9 @@ public final class FaultProfile {
     /** Most runs take frequent snapshots. Some have little memory for the log, or expire sessions early. */
     public final NodeLimits limits;
 
+    /** Null unless the run checks availability. */
+    public final @Nullable SteadyLoad steady;
+
     private static final int ZONES = 3;
 
     private final long seed;
@@ -92,7 +96,8 @@ public final class FaultProfile {
 
     private static final Set<Fault> FAULTS = EnumSet.range(Fault.LOSS, Fault.CLOCK_JUMP);
 
-    public FaultProfile(Set<Fault> allowed, int nodes, long timeout, long seed) {
+    public FaultProfile(Set<Fault> allowed, int nodes, long timeout, long seed, @Nullable SteadyLoad steady) {
+        this.steady = steady;
         SimRandom random = SimRandom.named(seed, "profile");
         this.seed = seed;
         this.allowed = allowed;
@@ -117,12 +122,12 @@ public final class FaultProfile {
         keptAtCut = random.nextDouble();
         step = Math.max(20 * MICRO, (long) rate(Fault.SLOW_MAILBOX, 20 * MICRO, timeout / 5.0, random));
         interval = random.between(timeout / 10, 2 * timeout);
-        hop = random.between(50 * MICRO, 2 * MILLI);
-        sync = random.between(100 * MICRO, 4 * MILLI);
+        hop = random.between(50 * MICRO, steady == null ? 2 * MILLI : timeout / 250);
+        sync = random.between(100 * MICRO, steady == null ? 4 * MILLI : timeout / 125);
         driftPpm = has(Fault.CLOCK_DRIFT) ? random.between(100, 100_000) : 0;
-        boolean crowded = random.chance(0.125);
+        boolean crowded = steady == null && random.chance(0.125);
         crowd = crowded ? random.nextInt(4, 65) : 1;
-        weight = crowded && random.nextBoolean() ? random.nextInt(1_000, 50_000) : 0;
+        weight = steady != null ? steady.weight() : crowded && random.nextBoolean() ? random.nextInt(1_000, 50_000) : 0;
         NodeLimits wide = limits(
                 crowded && random.nextBoolean() ? 100_000 + 4L * weight : NodeLimits.WIDE.gatewayBytesMax(), random);
         replacesLost = random.nextBoolean();
@@ -135,7 +140,10 @@ public final class FaultProfile {
         if (fewSessions && allowed.contains(Fault.FEW_SESSIONS)) {
             faults.add(Fault.FEW_SESSIONS);
         }
-        limits = has(Fault.FEW_SESSIONS) ? fewSessions(wide, nodes, random) : wide;
+        if (steady != null) {
+            faults.add(steady.kind());
+        }
+        limits = steady != null ? steady.limits() : has(Fault.FEW_SESSIONS) ? fewSessions(wide, nodes, random) : wide;
     }
 
     /** Chooses the faults that only runs of independent groups have. */

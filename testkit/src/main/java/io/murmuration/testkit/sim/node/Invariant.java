@@ -80,6 +80,9 @@ public enum Invariant {
     TABLE_INTACT("A table of entities can be read and restarted from, unless a fault has corrupted it."),
     TABLE_REFILLS("A replica whose table is corrupt takes another member's state."),
     TABLE_BOUNDED("Unwritten changes stay within their budget, and no table, cursor or checkpoint outlasts its use."),
+    AVAILABLE("A caller that reaches a connected, caught-up majority is answered within 10 election timeouts."),
+    NO_PLANNED_OUTAGE("Planned work delays no caller on a ready node by more than two election timeouts."),
+    CATCH_UP_WASTE("Without loss, a replica is sent at most 1.5 times the bytes that it lacks."),
     LAW("Every state satisfies the predicates passed to always(), and no assertion of a handler fails."),
     LIVENESS("After the faults end, a leader is elected, every call completes, and all replicas converge (§5.6).");
 

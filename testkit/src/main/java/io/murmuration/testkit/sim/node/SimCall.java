@@ -28,7 +28,7 @@ public final class SimCall {
 
     public final boolean local;
     public final long calledAt;
-    final long timeoutNanos;
+    public final long timeoutNanos;
     /** The highest index known to be committed when the call began. The call must not see an older state. */
     public final long floor;
 
@@ -52,6 +52,9 @@ public final class SimCall {
 
     /** The value of a typed rejection, or null. */
     public @Nullable Object rejection;
+
+    /** What its stage failed with, or null. */
+    public @Nullable Throwable failure;
 
     public SimCall(
             long number,

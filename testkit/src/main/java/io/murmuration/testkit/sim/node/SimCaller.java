@@ -109,6 +109,7 @@ final class SimCaller implements Executor {
     private void end(
             SimCall call, Effect.@Nullable Answer answer, @Nullable Object value, @Nullable Throwable failure) {
         open.remove(call);
+        call.failure = failure;
         if (failure != null && !(failure instanceof MurmurationException)) {
             throw new IllegalStateException(call + " failed with " + failure + ".", failure);
         } else if (answer != null) {

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.node;
 
 import io.murmuration.Group;
+import io.murmuration.Replica;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
@@ -276,6 +277,11 @@ public final class SimNode {
     /** The group as an application has started it in this process, or null. */
     public @Nullable Group<?> definition() {
         return placing == null ? null : placing.group();
+    }
+
+    /** The API of the running replica. */
+    public Replica<?> api() {
+        return running(gateway).replica(environment.machine(this));
     }
 
     SimLookup lookup() {

@@ -137,6 +137,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
             if (!result.actions().isEmpty()) {
                 node.environment().acts();
             }
+            node.environment().folded(node, meta.index());
             checks.folded(command, meta, before, result);
         });
         Blueprint<S> blueprint = new Blueprint<>(

@@ -50,7 +50,7 @@ class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
     /** The work completes unless the process dies. Its result is delivered only to this instance of the replica. */
     private void inBackground(String what, Supplier<Message> work) {
         long instance = node.instanceOf(ActorKind.SNAPSHOTS);
-        node.environment().aside(node, what, () -> {
+        node.environment().snapshotWork(node, what, () -> {
             Message done = work.get();
             if (node.instanceOf(ActorKind.SNAPSHOTS) == instance && node.hears(ActorKind.SNAPSHOTS)) {
                 post(ActorKind.SNAPSHOTS, done);

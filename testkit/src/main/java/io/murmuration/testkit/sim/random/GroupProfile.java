@@ -68,7 +68,7 @@ public final class GroupProfile {
     /** Creates another group on the same nodes. It may have fewer initial members and a longer election timeout. */
     SimGroup neighbour(int place, SimGroup first, FaultProfile profile) {
         int all = first.names().size();
-        boolean fewer = profile.has(Fault.CHANGE_MEMBERS) || random.chance(0.3);
+        boolean fewer = profile.has(Fault.CHANGE_MEMBERS) || (random.chance(0.3) && !profile.has(Fault.PLANNED_WORK));
         int initialMembers = 1 + random.nextInt(all);
         Duration timeout = first.electionTimeout().multipliedBy(random.pick(TIMEOUTS));
         return new SimGroup(

@@ -44,7 +44,9 @@ public final class NodeDownHints {
         this.latency = random.between(FaultProfile.MILLI / 10, timeout / 4);
         boolean some = random.chance(FALSE);
         long every = random.between(timeout / 2, 8 * timeout);
-        boolean others = !simulation.profile().faults.isEmpty() && simulation.leadership().alone == null;
+        boolean others = simulation.profile().steady == null
+                && !simulation.profile().faults.isEmpty()
+                && simulation.leadership().alone == null;
         this.falseEvery = some && others && allowed.contains(Fault.HINT) ? every : 0;
     }
 

@@ -76,15 +76,22 @@ final class RollingUpgrades {
         long process = node.instanceOf(ActorKind.CALLER);
         if (active && pickedBy[node.number()] != process) {
             pickedBy[node.number()] = process;
+            boolean planned = simulation.profile().has(Fault.PLANNED_WORK);
             levels[node.number()] =
                     calm || !mixesLevels || random.chance(UPGRADED) ? FeatureLevel.LATEST : FeatureLevel.BASE;
-            releases[node.number()] =
-                    calm || lastRelease == 0 || random.chance(LAST_RELEASE) ? lastRelease : random.nextInt(lastRelease);
+            if (planned && !calm) {
+                // The first restart upgrades a node, from a level that has all that the application uses.
+                int old = simulation.managed() ? FeatureLevel.PENDING_WORK : FeatureLevel.BASE;
+                levels[node.number()] = process > 1 ? FeatureLevel.LATEST : old;
+            }
+            releases[node.number()] = calm || planned || lastRelease == 0 || random.chance(LAST_RELEASE)
+                    ? lastRelease
+                    : random.nextInt(lastRelease);
         }
     }
 
     void begin() {
-        if (active) {
+        if (active && !simulation.profile().has(Fault.PLANNED_WORK)) {
             restartLater();
         }
     }
@@ -93,7 +100,7 @@ final class RollingUpgrades {
     void calm() {
         calm = true;
         for (SimNode node : simulation.nodes()) {
-            if (active && node.up() && (levelOf(node) == FeatureLevel.BASE || isOutdated(node))) {
+            if (active && node.up() && (levelOf(node) < FeatureLevel.LATEST || isOutdated(node))) {
                 simulation.kill(node, "it is upgraded", 0);
             }
         }

@@ -6,15 +6,18 @@ import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.check.InvariantChecker;
 import io.murmuration.testkit.sim.check.LeadershipChecker;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
 import io.murmuration.testkit.sim.engine.EngineGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.FaultProfile;
+import io.murmuration.testkit.sim.node.SimCall;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.node.SteadyLoad;
 import io.murmuration.testkit.sim.node.TableProfile;
 import java.time.Duration;
 import java.util.List;
@@ -174,6 +177,20 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
     /** Whether commands must wait for the latest level. Until then, a fold that throws would stop the group. */
     boolean awaitsDryRuns() {
         return group().needsLatestLevel() && !invariants.managed().isActive();
+    }
+
+    /** The mean time between the calls of one of so many callers. */
+    long thinking(int callers, long usual) {
+        SteadyLoad load = engine.profile().steady;
+        return load == null ? usual : load.pace() * callers * simulation.groupCount();
+    }
+
+    void checkAvailability(SimCall call) {
+        SteadyRun steady = simulation.steady();
+        if (steady != null && (call.command != null || steady.checker().servesReadFunctions(node(call.node)))) {
+            Throwable failure = call.status == SimCall.Status.OK ? null : call.failure;
+            steady.checker().ended(node(call.node), call, call.calledAt, call.timeoutNanos, failure);
+        }
     }
 
     /** Whether an idle period is in progress. */

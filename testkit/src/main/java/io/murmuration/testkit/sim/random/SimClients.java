@@ -54,7 +54,7 @@ public final class SimClients implements CallLog {
         this.random = random;
         this.current = new @Nullable SimCall[this.count];
         this.callTimeout = CALL_TIMEOUTS * group.group().electionTimeout().toNanos();
-        this.thinking = random.between(2 * FaultProfile.MILLI, 200 * FaultProfile.MILLI);
+        this.thinking = group.thinking(count, random.between(2 * FaultProfile.MILLI, 200 * FaultProfile.MILLI));
         this.reads = random.nextDouble() * 0.6;
     }
 
@@ -120,6 +120,7 @@ public final class SimClients implements CallLog {
     @Override
     public void ended(SimCall call) {
         open--;
+        group.checkAvailability(call);
         if (current[call.caller] == call) {
             current[call.caller] = null;
             application.workload().ended(describe(call, call.caller % requestedCount));

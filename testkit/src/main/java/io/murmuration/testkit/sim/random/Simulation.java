@@ -2,6 +2,8 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.actor.LogMessage;
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.availability.Deployment;
+import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.check.ManagedTally;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.ActorKind;
@@ -9,19 +11,22 @@ import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.node.SteadyLoad;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.node.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Runs one seed of independent groups on a {@link SimEngine}, and owns their fault injectors. Not thread-safe. */
-public final class Simulation {
+public final class Simulation implements Deployment {
     /** The time allowed for each recovery step after the last fault, in election timeouts. */
     static final int RECOVERY = 20;
 
     private final SimEngine engine;
+    private final @Nullable SteadyRun steady;
     private final FaultProfile profile;
     private final GroupProfile groupProfile;
     private final LeadershipProfile leadership;
@@ -46,21 +51,24 @@ public final class Simulation {
     public Simulation(
             SimGroup named,
             int wanted,
-            Set<Fault> allowed,
+            Set<Fault> faults,
             int callers,
             SimApplication application,
             long seed,
             Trace trace) {
         long timeout = named.electionTimeout().toNanos();
         int nodes = named.names().size();
+        SteadyLoad load = SteadyLoad.draw(faults, nodes, timeout, seed);
+        Set<Fault> allowed = load == null ? faults : load.variants();
         this.leadership = new LeadershipProfile(allowed, nodes, timeout, SimRandom.named(seed, "leadership"));
-        this.profile = new FaultProfile(leadership.others(allowed), nodes, timeout, seed);
-        this.groupProfile =
-                new GroupProfile(wanted, timeout, profile.faults.isEmpty(), SimRandom.named(seed, "groups"));
+        this.profile = new FaultProfile(leadership.others(allowed), nodes, timeout, seed, load);
+        this.groupProfile = new GroupProfile(
+                wanted, timeout, profile.faults.isEmpty() || load != null, SimRandom.named(seed, "groups"));
         profile.faults.addAll(leadership.faults);
         profile.drawForGroups(named, groupProfile.count == 1);
         this.engine = new SimEngine(
                 seed, profile, new SimEngine.Layout(nodes, groupProfile.count, groupProfile.tick), trace, this::kill);
+        this.steady = SteadyRun.of(engine, this, nodes);
         this.tables = new TableProfile(Objects.requireNonNull(named.machine().initial()), seed);
         this.managed = application.managed();
         this.upgrades = new RollingUpgrades(this, named, managed, engine.random("upgrades"));
@@ -95,7 +103,7 @@ public final class Simulation {
             startLater(node, drifts.around(profile.timeout));
         }
         group().codec().weigh(profile.weight);
-        group().codec().simulate(profile.has(Fault.UPGRADE), profile.has(Fault.MUTABLE_STATE));
+        group().codec().simulate(steady == null && profile.has(Fault.UPGRADE), profile.has(Fault.MUTABLE_STATE));
         groups.get(0).clients().begin();
         injector.begin();
         groups.get(0).operators().begin();
@@ -105,6 +113,9 @@ public final class Simulation {
         upgrades.begin();
         if (profile.has(Fault.VERIFY)) {
             groups.forEach(group -> group.beginComparisons(engine.random("comparisons")));
+        }
+        if (steady != null) {
+            steady.runUntil(nanos);
         }
         engine.runUntil(nanos);
         RecoveryChecker.demand(this);
@@ -159,6 +170,21 @@ public final class Simulation {
 
     // ---- node faults
 
+    @Override
+    public void shutDown(int host) {
+        stalls.retire(nodes().get(host));
+    }
+
+    @Override
+    public void start(int host) {
+        nodes().get(host).host().start();
+    }
+
+    @Override
+    public void kill(int host) {
+        kill(nodes().get(host), "SIGKILL");
+    }
+
     private void kill(SimNode node, String why) {
         kill(node, why, engine.random("deaths").around(FaultProfile.SECOND));
     }
@@ -172,7 +198,9 @@ public final class Simulation {
         engine.trace(node.name() + " dies: " + why + ", " + kept + " of " + unsynced + " unsynced records are kept");
         node.host().crash(kept);
         injector.died(node);
-        startLater(node, down);
+        if (steady == null || engine.isCalm()) {
+            startLater(node, down);
+        }
     }
 
     private void startLater(SimNode node, long down) {
@@ -209,8 +237,18 @@ public final class Simulation {
         return groups.get(0).group();
     }
 
+    @Nullable
+    SteadyRun steady() {
+        return steady;
+    }
+
+    @Override
     public List<RunningGroup> groups() {
         return groups;
+    }
+
+    int groupCount() {
+        return groupProfile.count;
     }
 
     boolean several() {
@@ -266,6 +304,6 @@ public final class Simulation {
 
     /** Returns the number of faults injected, excluding lost and delayed messages. */
     public long faults() {
-        return injector.count() + idlePeriods.stopped() + stalls.count();
+        return injector.count() + idlePeriods.stopped() + stalls.count() + (steady == null ? 0 : steady.steps());
     }
 }

@@ -177,7 +177,7 @@ final class StallInjector {
         }
     }
 
-    private void retire(SimNode node) {
+    void retire(SimNode node) {
         engine.trace(node.name() + " shuts down gracefully");
         List<SimNode> all = node.host().nodes();
         awaited.removeAll(all);

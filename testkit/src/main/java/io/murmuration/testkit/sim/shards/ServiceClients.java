@@ -6,10 +6,12 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.testkit.sim.Call;
+import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.node.SteadyLoad;
 import io.murmuration.testkit.sim.shards.TracedService.Answer;
 import io.murmuration.testkit.sim.shards.TracedService.Asked;
 import io.murmuration.testkit.sim.shards.TracedService.Browse;
@@ -56,6 +58,7 @@ final class ServiceClients {
         private @Nullable Asked asked;
         private @Nullable Query<?> query;
         private @Nullable String key;
+        private long timeoutNanos;
         private long endedAt;
         Call.Outcome outcome = Call.Outcome.UNKNOWN;
 
@@ -85,7 +88,11 @@ final class ServiceClients {
         this.engine = simulation.engine();
         this.run = run;
         this.random = random;
-        this.thinking = random.between(10 * FaultProfile.MILLI, 600 * FaultProfile.MILLI);
+        SteadyLoad load = simulation.profile().steady;
+        // The commands that shards send are the other half of a steady load.
+        this.thinking = load != null
+                ? 2 * load.pace() * run.callers()
+                : random.between(10 * FaultProfile.MILLI, 600 * FaultProfile.MILLI);
         this.reads = 0.05 + 0.3 * random.nextDouble();
     }
 
@@ -151,8 +158,8 @@ final class ServiceClients {
         await(
                 request,
                 key == null
-                        ? process.service().ask(sent, timeout())
-                        : process.service().ask(key, sent, timeout()));
+                        ? process.service().ask(sent, timeout(request))
+                        : process.service().ask(key, sent, timeout(request)));
     }
 
     private void look(int caller, SimProcess process, @Nullable Query<?> query) {
@@ -166,14 +173,14 @@ final class ServiceClients {
                 : run.service().shardOf(query);
         Request request = request(caller, process, shard);
         request.query = query;
-        await(request, process.service().query(new Look(shard, query), timeout()));
+        await(request, process.service().query(new Look(shard, query), timeout(request)));
     }
 
     private void browse(int caller, SimProcess process, Browse browse) {
         Request request = request(caller, process, ALL_SHARDS);
         request.query = browse.query();
         List<History> floors = simulation.checker().seen();
-        await(request, process.service().query(browse, timeout()).thenApply(browsed -> {
+        await(request, process.service().query(browse, timeout(request)).thenApply(browsed -> {
             engine.checked(() -> simulation.checker().paged(browse.range(), browsed.page(), floors));
             return new Answer(browsed.reply(), null, null, History.EMPTY);
         }));
@@ -187,9 +194,10 @@ final class ServiceClients {
         return request;
     }
 
-    private Duration timeout() {
+    private Duration timeout(Request request) {
         long usual = CALL_TIMEOUTS * run.electionTimeout().toNanos();
-        return Duration.ofNanos(random.chance(0.1) ? random.around(usual / 50) + 1 : usual);
+        request.timeoutNanos = random.chance(0.1) ? random.around(usual / 50) + 1 : usual;
+        return Duration.ofNanos(request.timeoutNanos);
     }
 
     private Request request(int caller, SimProcess process, int shard) {
@@ -223,6 +231,11 @@ final class ServiceClients {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         request.endedAt = engine.now();
         request.answer = answer;
+        SteadyRun steady = simulation.steady();
+        if (steady != null && request.shard != ALL_SHARDS) {
+            steady.checker()
+                    .ended(request.process.node(request.shard), request, request.calledAt, request.timeoutNanos, cause);
+        }
         if (answer != null) {
             request.reason = answer.reason();
             request.outcome = answer.reason() == null ? Call.Outcome.ANSWERED : Call.Outcome.REJECTED;

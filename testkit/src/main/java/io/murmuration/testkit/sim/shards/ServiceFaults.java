@@ -72,7 +72,9 @@ final class ServiceFaults {
         if (simulation.profile().has(Fault.UPGRADE)) {
             for (SimProcess process : simulation.nodes()) {
                 process.featureLevel = FeatureLevel.MANAGED_STATE;
-                engine.later(random.between(4 * timeout, 30 * timeout), "", () -> upgrade(process));
+                if (!simulation.profile().has(Fault.PLANNED_WORK)) {
+                    engine.later(random.between(4 * timeout, 30 * timeout), "", () -> upgrade(process));
+                }
             }
         }
         repeat(events, 4 * simulation.profile().interval, this::inject);

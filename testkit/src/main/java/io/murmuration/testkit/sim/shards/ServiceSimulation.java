@@ -14,6 +14,7 @@ import io.murmuration.sharding.shard.ShardClients;
 import io.murmuration.sharding.shard.ShardGroups;
 import io.murmuration.testkit.sim.Call;
 import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
@@ -21,6 +22,7 @@ import io.murmuration.testkit.sim.node.SimCodec;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.node.SteadyLoad;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.node.Trace;
 import java.time.Duration;
@@ -34,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one seed of a sharded service on a {@link SimEngine}. The groups, the agents and the routing are production
@@ -45,6 +48,7 @@ public final class ServiceSimulation {
     private final ServiceRun run;
     private final List<ServiceGroup> groups = new ArrayList<>();
     private final ShardedGroup<?> service;
+    private final @Nullable SteadyRun steady;
     private final FaultProfile profile;
     private final Rules rules;
     private final boolean repairs;
@@ -67,9 +71,10 @@ public final class ServiceSimulation {
         SimRandom random = SimRandom.named(run.seed(), "service");
         Duration timeout = run.electionTimeout();
         Set<Fault> allowed = EnumSet.noneOf(Fault.class);
-        allowed.addAll(run.faults());
+        SteadyLoad load = SteadyLoad.draw(run.faults(), run.nodes(), timeout.toNanos(), run.seed());
+        allowed.addAll(load == null ? run.faults() : load.variants());
         allowed.remove(Fault.FEW_SESSIONS);
-        this.profile = new FaultProfile(allowed, run.nodes(), timeout.toNanos(), run.seed());
+        this.profile = new FaultProfile(allowed, run.nodes(), timeout.toNanos(), run.seed(), load);
         List<String> names = new ArrayList<>();
         IntStream.rangeClosed(1, run.nodes()).forEach(number -> names.add("n" + number));
         int initial = allowed.contains(Fault.CHANGE_MEMBERS)
@@ -98,6 +103,7 @@ public final class ServiceSimulation {
         addProcesses(List.copyOf(names), initial);
         this.clients = new ServiceClients(this, run, engine.random("callers"));
         this.faults = new ServiceFaults(this, allowed, engine.random("faults"));
+        this.steady = SteadyRun.of(engine, new ServiceDeployment(this, faults.operator()), run.nodes());
         this.waiters = new ServiceWaiters(this, run.waiters(), engine.random("waiters"));
     }
 
@@ -142,6 +148,10 @@ public final class ServiceSimulation {
         faults.begin();
         clients.begin();
         waiters.begin();
+        if (steady != null) {
+            groups.get(1).group().codec().weigh(profile.weight);
+            steady.runUntil(run.lasting().toNanos());
+        }
         engine.runUntil(run.lasting().toNanos());
         engine.calm();
         tables.calm();
@@ -262,6 +272,11 @@ public final class ServiceSimulation {
         return profile;
     }
 
+    @Nullable
+    SteadyRun steady() {
+        return steady;
+    }
+
     ServiceChecker checker() {
         return checker;
     }
@@ -286,7 +301,7 @@ public final class ServiceSimulation {
 
     /** {@return the number of faults, excluding those of single messages} */
     public long faults() {
-        return faults.count();
+        return faults.count() + (steady == null ? 0 : steady.steps());
     }
 
     /** {@return the operator's actions, as lines of a violation's report} */

@@ -29,6 +29,7 @@ final class SimProcess implements ClusterView {
     private @Nullable RoutedService service;
     private @Nullable SimGroupHost groups;
 
+    private @Nullable CompletableFuture<?> ready;
     private boolean stopping;
 
     /** When the process started or died. */
@@ -83,6 +84,7 @@ final class SimProcess implements ClusterView {
         waiters = new AtomicInteger();
         waitBudget = newWaitBudget();
         stopping = false;
+        ready = null;
         host.start();
         SimGroupHost started = new SimGroupHost(host);
         groups = started;
@@ -106,6 +108,14 @@ final class SimProcess implements ClusterView {
     CompletionStage<Void> stopService() {
         stopping = true;
         return service().stop();
+    }
+
+    boolean isReady() {
+        if (ready == null || ready.isCompletedExceptionally()) {
+            ready = service().ready().toCompletableFuture();
+            return false;
+        }
+        return ready.isDone();
     }
 
     boolean isStopping() {

@@ -1,4 +1,4 @@
-package io.murmuration.tool.admin;
+package io.murmuration.actor.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.ReplicaRole;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param chainExpired whether the node would refuse to start with its certificate chain
  */
-record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replicas, EntityCheck entities) {
+public record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replicas, EntityCheck entities) {
     /** The kinds of finding which say that the node they are about has not stored and applied the log. */
     private static final Set<String> BEHIND =
             Set.of("REPLICA_DOWN", "NOT_A_MEMBER", "STALLED", "NOT_APPLIED", "MEMBER_BEHIND", "FORKED", "OTHER_GROUP");
@@ -28,7 +28,7 @@ record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replica
      * @param changing whether this is a leader with a membership change in progress
      * @param behind the nodes that it reports as silent, stalled or lagging; only a leader reports others than itself
      */
-    record ReplicaReport(
+    public record ReplicaReport(
             String group,
             String id,
             String node,
@@ -51,7 +51,7 @@ record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replica
     }
 
     /** Combines the responses of {@code /groups} and {@code /explain}. */
-    static NodeReport of(JsonNode statuses, JsonNode explanations) {
+    public static NodeReport of(JsonNode statuses, JsonNode explanations) {
         String node = statuses.path("node").asText();
         Map<String, Set<String>> behind = new HashMap<>();
         for (JsonNode explanation : explanations.path("groups")) {

@@ -1,8 +1,8 @@
-package io.murmuration.tool.admin;
+package io.murmuration.actor.status;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.murmuration.tool.admin.StopRule.Blocker;
-import io.murmuration.tool.admin.StopRule.Reason;
+import io.murmuration.actor.status.StopRule.Blocker;
+import io.murmuration.actor.status.StopRule.Reason;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param scanning the groups whose entities one node has not all decoded yet
  * @param unreadable the groups in which it has found some that it cannot decode
  */
-record EntityCheck(List<String> scanning, List<String> unreadable) {
+public record EntityCheck(List<String> scanning, List<String> unreadable) {
     /** Reads the response of {@code /explain}. */
     static EntityCheck of(JsonNode explanations) {
         return new EntityCheck(

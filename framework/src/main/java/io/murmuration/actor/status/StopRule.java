@@ -1,7 +1,7 @@
-package io.murmuration.tool.admin;
+package io.murmuration.actor.status;
 
 import io.murmuration.ReplicaRole;
-import io.murmuration.tool.admin.NodeReport.ReplicaReport;
+import io.murmuration.actor.status.NodeReport.ReplicaReport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a node can stop: each of its groups must keep a caught-up majority without it, or get nothing from it
  * now. What the reports do not show counts against the stop. A pure function of one {@link Survey}.
  */
-final class StopRule {
+public final class StopRule {
 
     /**
      * One round of requests.
@@ -29,9 +29,9 @@ final class StopRule {
      * @param unclear the number of URLs that failed otherwise, as by a timeout, and so may have a running node
      * @param mustHaveApplied by group id, the index that a voter must have applied to count
      */
-    record Survey(List<NodeReport> reports, int closed, int unclear, Map<String, Long> mustHaveApplied) {
+    public record Survey(List<NodeReport> reports, int closed, int unclear, Map<String, Long> mustHaveApplied) {
         /** The nodes that answered, and the members of their groups. */
-        Set<String> names() {
+        public Set<String> names() {
             Set<String> names = new TreeSet<>();
             for (NodeReport report : reports) {
                 names.add(report.node());
@@ -43,7 +43,7 @@ final class StopRule {
     }
 
     /** The names are part of the JSON output. */
-    enum Reason {
+    public enum Reason {
         NO_MAJORITY,
         MEMBERS_CHANGING,
         /** The node's replica knows no leader. That ends with an election, or shows that the replica is not needed. */
@@ -55,7 +55,7 @@ final class StopRule {
     }
 
     /** One reason against the stop. Without a group, it concerns the node. */
-    record Blocker(@Nullable String group, Reason reason, String sentence) {}
+    public record Blocker(@Nullable String group, Reason reason, String sentence) {}
 
     private final String node;
     private final Survey survey;
@@ -74,8 +74,13 @@ final class StopRule {
      *
      * @param leaderless the groups that have been {@link Reason#ELECTING} for longer than an election takes
      */
-    static List<Blocker> blockers(String node, Survey survey, Set<String> leaderless) {
+    public static List<Blocker> blockers(String node, Survey survey, Set<String> leaderless) {
         return new StopRule(node, survey, leaderless).blockers();
+    }
+
+    /** The highest commit index of each group, which its voters must have applied an election timeout later. */
+    public static Map<String, Long> committed(Stream<ReplicaReport> replicas) {
+        return replicas.collect(Collectors.toMap(ReplicaReport::id, ReplicaReport::commit, Math::max));
     }
 
     private List<Blocker> blockers() {

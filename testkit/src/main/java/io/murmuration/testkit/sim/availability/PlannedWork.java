@@ -1,0 +1,109 @@
+package io.murmuration.testkit.sim.availability;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.actor.status.NodeReport;
+import io.murmuration.actor.status.StopRule;
+import io.murmuration.testkit.sim.Fault;
+import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.node.FaultProfile;
+import io.murmuration.testkit.sim.node.SimNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Restarts one node after another, each as soon as the production {@link StopRule} allows it. Not thread-safe. */
+final class PlannedWork extends SteadyRun {
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final int DOWN_TIMEOUTS_MAX = 24;
+
+    /** No group is upgraded while it is so new that its first command waits for its first activation. */
+    private static final int NEW_TIMEOUTS = 16;
+
+    private int drained = -1;
+
+    PlannedWork(SimEngine engine, Deployment deployment, int hosts) {
+        super(engine, deployment, hosts);
+    }
+
+    @Override
+    boolean step() {
+        if (engine.profile().has(Fault.UPGRADE)) {
+            deployment
+                    .groups()
+                    .forEach(group -> engine.runUntil(
+                            NEW_TIMEOUTS * group.group().electionTimeout().toNanos()));
+        }
+        engine.runFor(random.around(timeout));
+        int host = victim();
+        if (!isOkToStop(node(host).name())) {
+            return false;
+        }
+        if (random.chance(0.3)) {
+            deployment.drain(drained < 0 ? host : drained, drained < 0);
+            drained = drained < 0 ? host : -1;
+            engine.runFor(random.around(4 * timeout));
+            return false;
+        }
+        checker.stops(host);
+        deployment.shutDown(host);
+        await(() -> !node(host).up(), node(host).name() + " has not shut down");
+        engine.runFor(random.nextLong((random.nextBoolean() ? 2 : DOWN_TIMEOUTS_MAX) * timeout));
+        start(host);
+        return true;
+    }
+
+    /** The two rounds of {@code murmuration ok-to-stop}. */
+    private boolean isOkToStop(String node) {
+        List<NodeReport> reports = survey();
+        Map<String, Long> committed =
+                StopRule.committed(reports.stream().flatMap(report -> report.replicas().stream()));
+        if (allows(node, reports, Map.of()) && !allows(node, reports, committed)) {
+            engine.runFor(timeout);
+            reports = survey();
+        }
+        return allows(node, reports, committed);
+    }
+
+    private static boolean allows(String node, List<NodeReport> reports, Map<String, Long> committed) {
+        return StopRule.blockers(node, new StopRule.Survey(reports, 0, 0, committed), Set.of())
+                .isEmpty();
+    }
+
+    private List<NodeReport> survey() {
+        List<Supplier<NodeReport>> reports =
+                IntStream.range(0, hosts).mapToObj(this::ask).toList();
+        // A Machine replies when it has applied its current entries.
+        engine.runUntil(
+                Math.max(engine.now() + FaultProfile.MILLI, engine.stalled().last()));
+        return reports.stream().map(Supplier::get).toList();
+    }
+
+    /** Collects the documents of a node's management endpoint. */
+    private Supplier<NodeReport> ask(int host) {
+        ObjectNode statuses = JSON.createObjectNode().put("node", node(host).name());
+        ObjectNode explanations = JSON.createObjectNode();
+        for (SimNode replica : node(host).host().nodes()) {
+            if (replica.log() != null) {
+                boolean moving = deployment.isMoving(replica);
+                var unused = replica.api()
+                        .status()
+                        .thenAcceptBoth(
+                                replica.api().explain(),
+                                (status, explanation) -> engine.checked(() -> {
+                                    statuses.withArrayProperty("groups")
+                                            .add(JSON.<ObjectNode>valueToTree(status)
+                                                    .put("moving", moving));
+                                    explanations
+                                            .withArrayProperty("groups")
+                                            .addObject()
+                                            .put("group", status.group())
+                                            .set("findings", JSON.valueToTree(explanation.findings()));
+                                }));
+            }
+        }
+        return () -> NodeReport.of(statuses, explanations);
+    }
+}

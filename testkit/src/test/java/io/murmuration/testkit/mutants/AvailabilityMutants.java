@@ -1,0 +1,62 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs that keep a healthy majority from serving its callers. */
+final class AvailabilityMutants {
+    private static final String SOURCE = "availability";
+    private static final String COORDINATOR = "core/election/TransferCoordinator.java";
+    private static final String CORE = "io.murmuration.core.";
+
+    private AvailabilityMutants() {}
+
+    static List<Mutant> lastingFaults() {
+        return List.of(
+                Mutant.of("no way around a cut link", SOURCE, "callers at its ends fail while it lasts")
+                        .patch("core/client/RouteFinder.java", "if (!found.relays().isEmpty()) {", "if (false) {")
+                        .withShards("LASTING_FAULTS")
+                        .caughtBy("AVAILABLE"),
+                Mutant.of("catch-up floods its link", SOURCE, "a slow link carries the same entries many times")
+                        .patch(
+                                "core/log/Replication.java",
+                                "progress.timedOut();",
+                                "progress.probeFrom(progress.match() + 1);")
+                        .withFaults("LASTING_FAULTS")
+                        .caughtBy("CATCH_UP_WASTE"));
+    }
+
+    static List<Mutant> plannedWork() {
+        return List.of(
+                Mutant.of("leads before it has replayed", SOURCE, "callers wait for the new leader's replay")
+                        .patch(COORDINATOR, "preference.now(lag.caughtUp(heard)", "preference.now(heard")
+                        .withFaults("PLANNED_WORK", "PRIORITIES")
+                        .caughtBy("NO_PLANNED_OUTAGE"),
+                Mutant.of("ok to stop during a catch-up", SOURCE, "the majority depends on a voter that is far behind")
+                        .patch(
+                                "actor/status/StopRule.java",
+                                "|| replica.applied() < survey.mustHaveApplied().getOrDefault(replica.id(), 0L)",
+                                "")
+                        .withFaults("PLANNED_WORK")
+                        .caughtBy("NO_PLANNED_OUTAGE"),
+                Mutant.of("query waits 2 T for a stopped member", SOURCE, "a restart delays remote queries")
+                        .patch("core/client/QueryTracker.java", "(settings.tNanos() <<", "(2 * settings.tNanos() <<")
+                        .withShards("PLANNED_WORK")
+                        .caughtBy("NO_PLANNED_OUTAGE"),
+                Mutant.of("named target need not have replayed", SOURCE, "a shard's leadership moves too early")
+                        .patch(COORDINATOR, "lag.caughtUp(named)", "named")
+                        .caughtByUnitTest(CORE + "election.TransferCoordinatorTest#"
+                                + "namedTargetIsChosenOnlyWhenItHasReplayedItsLog"),
+                Mutant.of("starting node is declined", SOURCE, "a node cannot ask for the leadership after its start")
+                        .patch("core/log/LeadershipTransfer.java", "each.node().equals(wanted)", "false")
+                        .caughtByUnitTest(CORE + "log.LogTransferTest#"
+                                + "transferWaitsForASilentTargetOnlyIfThatHasAskedItself"),
+                Mutant.of("unused group counts as new", SOURCE, "its first command waits during an upgrade")
+                        .patch("core/log/Leader.java", "&& isYoung(state, at.millis())", "")
+                        .caughtByUnitTest(CORE + "log.FeatureActivationTest#"
+                                + "theFirstCommandOfAnOldGroupDoesNotWaitForAnActivation"),
+                Mutant.of("upgrade holds commands back", SOURCE, "a new leader waits for a stopped node's level")
+                        .patch("core/log/Leader.java", "= active < FeatureLevel.MANAGED_STATE", "= true")
+                        .caughtByUnitTest(CORE + "log.FeatureActivationTest#"
+                                + "aRollingUpgradeHoldsBackNoCommandThatTheActiveLevelAllows"));
+    }
+}
