@@ -320,6 +320,8 @@ tests:
       # The scrapes fail for a minute, and then the replica reads its journal.
       - series: 'murmuration_replicas_with_finding{kind="other_group",node="n1",job="murmuration",instance="n1"}'
         values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="unreadable_entities",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_replicas_with_finding{kind="unreadable_values",node="n1",job="murmuration",instance="n1"}'
         values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_replicas_with_finding{kind="timers_set_aside",node="n1",job="murmuration",instance="n1"}'
@@ -338,6 +340,10 @@ tests:
       - alertname: MurmurationUnreadableValues
         eval_time: 4m
         exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: unreadable_entities, severity: critical}
+            exp_annotations:
+              summary: "The release on n1 cannot read stored entities, timers, effects or replies of 1 groups."
+              description: "Stop the rollout, and run murmuration explain on this node."
           - exp_labels: {job: murmuration, instance: n1, node: n1, kind: unreadable_values, severity: critical}
             exp_annotations:
               summary: "The release on n1 cannot read stored entities, timers, effects or replies of 1 groups."
