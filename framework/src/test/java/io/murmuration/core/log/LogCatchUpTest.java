@@ -120,6 +120,18 @@ final class LogCatchUpTest {
     }
 
     @Test
+    void anEntryThatWaitsForTheDiskIsSentOnce() {
+        Pair pair = new Pair(1, 10);
+        link.runUntil(pair::caughtUp);
+        fsync = 4 * T;
+        pair.propose(100_000);
+
+        link.runUntil(() -> pair.leader.matched().get("a") == 3);
+
+        assertThat(link.carried).isBetween(100_000L, 110_000L);
+    }
+
+    @Test
     void aFollowerWhoseDiskStallsIsStillHeard() {
         Pair pair = new Pair(1, 10);
         link.runUntil(pair::caughtUp);

@@ -41,7 +41,7 @@ final class PipelineMutants {
                                 "core/log/Replication.java",
                                 "progress.timedOut();",
                                 "progress.probeFrom(progress.match() + 1);")
-                        .caughtByUnitTest(CATCH_UP + "theQueueShrinksWhenTheBandwidthFalls"),
+                        .caughtByUnitTest(CATCH_UP + "anEntryThatWaitsForTheDiskIsSentOnce"),
                 Mutant.of("lagging follower not paced", "catch-up", "heartbeats wait behind entries")
                         .patch("core/log/Replication.java", "if (lags(progress)) {", "if (false) {")
                         .caughtByUnitTest(CATCH_UP + "loadBeyondTheBandwidthDelaysNeitherCommitsNorHeartbeats"),
