@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 final class PlannedWork extends SteadyRun {
     private static final JsonMapper JSON = new JsonMapper();
     private static final int DOWN_TIMEOUTS_MAX = 24;
+    private static final int TRIES_MAX = 30;
 
     /** No group is upgraded while it is so new that its first command waits for its first activation. */
     private static final int NEW_TIMEOUTS = 16;
@@ -36,21 +37,32 @@ final class PlannedWork extends SteadyRun {
                     .forEach(group -> engine.runUntil(
                             NEW_TIMEOUTS * group.group().electionTimeout().toNanos()));
         }
-        engine.runFor(random.around(timeout));
-        int host = victim();
-        if (!isOkToStop(node(host).name())) {
+        int first = victim();
+        if (!restart(first, DOWN_TIMEOUTS_MAX)) {
             return false;
         }
-        if (random.chance(0.3)) {
-            deployment.drain(drained < 0 ? host : drained, drained < 0);
-            drained = drained < 0 ? host : -1;
-            engine.runFor(random.around(4 * timeout));
-            return false;
+        // The first node may still be catching up.
+        restart((first + random.nextInt(1, hosts)) % hosts, 6);
+        if (random.nextBoolean()) {
+            deployment.drain(drained < 0 ? first : drained, drained < 0);
+            drained = drained < 0 ? first : -1;
+        }
+        engine.runFor(random.between(3 * timeout, 8 * timeout));
+        return true;
+    }
+
+    /** Returns false if the node may not stop, as in a group of two. */
+    private boolean restart(int host, int downTimeoutsMax) {
+        for (int tries = 1; !isOkToStop(node(host).name()); tries++) {
+            if (tries == TRIES_MAX) {
+                return false;
+            }
+            engine.runFor(random.nextLong(timeout));
         }
         checker.stops(host);
         deployment.shutDown(host);
         await(() -> !node(host).up(), node(host).name() + " has not shut down");
-        engine.runFor(random.nextLong((random.nextBoolean() ? 2 : DOWN_TIMEOUTS_MAX) * timeout));
+        engine.runFor(random.nextLong(downTimeoutsMax * timeout));
         start(host);
         return true;
     }

@@ -96,7 +96,7 @@ public abstract class SteadyRun {
         return checker;
     }
 
-    /** The number of faults or restarts. */
+    /** The number of faults or rolling restarts. */
     public long steps() {
         return steps;
     }
