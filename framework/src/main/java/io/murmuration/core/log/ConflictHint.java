@@ -38,10 +38,10 @@ final class ConflictHint {
         if (rejected <= base) {
             return base;
         }
-        boolean holdsHint = hint.index() >= base && hint.index() < rejected && tail.term(hint.index()) == hint.term();
-        if (holdsHint && tail.term(rejected) == hint.term()) {
+        long end = Math.max(base, hint.index());
+        if (end < rejected && tail.term(end) == hint.term() && tail.term(rejected) == hint.term()) {
             // No conflict at the rejected index, so the follower's log is short and ends at the hint.
-            return hint.index();
+            return end;
         }
         long candidate = tail.lastIndexUpToTerm(hint.term(), rejected - 1);
         if (tail.term(candidate) == hint.term()) {

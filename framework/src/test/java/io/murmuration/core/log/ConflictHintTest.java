@@ -100,6 +100,13 @@ class ConflictHintTest {
         }
     }
 
+    @Test
+    void goesToTheBaseAtOnceIfAShortLogEndsBeforeIt() {
+        LogTail leader = Logs.tail(new EntryId(50, 1), List.of(Logs.entry(51, 1), Logs.entry(52, 1), Logs.entry(53, 1)));
+
+        assertThat(ConflictHint.previous(leader, 53, new EntryId(7, 1))).isEqualTo(50);
+    }
+
     private static void grow(List<Entry> log, Random random, int parity, int runs) {
         long term = log.isEmpty() ? 0 : log.get(log.size() - 1).term();
         for (int run = random.nextInt(runs + 1); run > 0; run--) {
