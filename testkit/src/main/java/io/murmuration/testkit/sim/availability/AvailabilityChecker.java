@@ -80,6 +80,11 @@ public final class AvailabilityChecker {
                 || failure instanceof NotAppliedException.Unsupported;
     }
 
+    /** Whether a call here may take any time. It should give up early, or all callers would soon wait here. */
+    public boolean exempts(SimNode node) {
+        return !engine.isCalm() && !coveredSince.containsKey(node);
+    }
+
     /** A read function needs the node's own state, so it needs a member that gets the log from any leader. */
     public boolean servesReadFunctions(SimNode node) {
         EngineGroup group = deployment.groups().get(node.place());
@@ -90,7 +95,7 @@ public final class AvailabilityChecker {
 
     /** The time for the calls starts again with each fault. */
     void faultBegins() {
-        coveredSince.clear();
+        coveredSince.replaceAll((node, since) -> engine.now());
     }
 
     void stops(int host) {

@@ -59,7 +59,7 @@ final class EntityFolds implements StateMachine.Observer {
             throw Invariant.SAME_STATE.violatedBy(node.name() + " counts " + after.size() + " entities at index "
                     + meta.index() + ", but has " + table.size() + ".");
         }
-        requireBounded(Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
+        requireBounded(meta.index(), Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
         live = result.state();
         plain = EntityState.rewrapped(result.state(), after.with(table));
         Applied<?, ?> detached =
@@ -77,14 +77,20 @@ final class EntityFolds implements StateMachine.Observer {
         }
     }
 
-    private void requireBounded(RowTable before, RowTable after) {
+    private void requireBounded(long index, RowTable before, RowTable after) {
         Backing disk = after.backing();
         long bytesMax = disk == null ? Long.MAX_VALUE : 2 * disk.changesBytesMax();
         if (before.trimmed().heapBytes() < bytesMax) {
             foldsOverBudget = 0;
-        } else if (after.heapBytes() > before.heapBytes() && ++foldsOverBudget > FOLDS_OVER_BUDGET_MAX) {
+        } else if (after.heapBytes() > before.heapBytes() && !isInsideNotedRange(index) && ++foldsOverBudget > FOLDS_OVER_BUDGET_MAX) {
             throw Invariant.TABLE_BOUNDED.violatedBy(node.name() + " keeps folding with " + after.heapBytes()
                     + " bytes of changes, although its share of the heap is " + bytesMax + ".");
         }
+    }
+
+    /** A replay takes no snapshot inside a range that it has yet to compare. An earlier process had the heap for it. */
+    private boolean isInsideNotedRange(long index) {
+        return node.disk().journal().metadata().results().ranges().stream()
+                .anyMatch(range -> range.first() < index && index <= range.last());
     }
 }

@@ -55,11 +55,11 @@ public record SteadyLoad(
                 kind,
                 variants,
                 pace,
-                pace * random.between(5, 60) / 100,
+                pace * random.pick(List.of(1, 20, 60)) / 100,
                 random.nextLong(timeout),
                 weight,
                 random.pick(List.of(50, 200, 100_000, 100_000)),
-                Math.max(300_000, 2L * weight * (timeout / pace)) * random.pick(List.of(1, 1, 4)));
+                Math.max(200_000, 3L * weight * (timeout / pace) / 2) * random.pick(List.of(1, 1, 4)));
     }
 
     NodeLimits limits() {

@@ -185,9 +185,15 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
         return load == null ? usual : load.pace() * callers * simulation.groupCount();
     }
 
+    /** Whether this run checks availability, but not for such a call. */
+    boolean exempts(SimNode node, boolean read) {
+        SteadyRun steady = simulation.steady();
+        return steady != null && (steady.checker().exempts(node) || (read && !steady.checker().servesReadFunctions(node)));
+    }
+
     void checkAvailability(SimCall call) {
         SteadyRun steady = simulation.steady();
-        if (steady != null && (call.command != null || steady.checker().servesReadFunctions(node(call.node)))) {
+        if (steady != null && !exempts(node(call.node), call.command == null)) {
             Throwable failure = call.status == SimCall.Status.OK ? null : call.failure;
             steady.checker().ended(node(call.node), call, call.calledAt, call.timeoutNanos, failure);
         }

@@ -196,7 +196,9 @@ final class ServiceClients {
 
     private Duration timeout(Request request) {
         long usual = CALL_TIMEOUTS * run.electionTimeout().toNanos();
-        request.timeoutNanos = random.chance(0.1) ? random.around(usual / 50) + 1 : usual;
+        SteadyRun steady = simulation.steady();
+        boolean exempt = steady != null && steady.checker().exempts(request.process.node(request.shard));
+        request.timeoutNanos = random.chance(exempt ? 1 : 0.1) ? random.around(usual / 50) + 1 : usual;
         return Duration.ofNanos(request.timeoutNanos);
     }
 

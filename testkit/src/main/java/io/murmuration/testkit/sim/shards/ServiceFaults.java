@@ -71,8 +71,9 @@ final class ServiceFaults {
         }
         if (simulation.profile().has(Fault.UPGRADE)) {
             for (SimProcess process : simulation.nodes()) {
-                process.featureLevel = FeatureLevel.MANAGED_STATE;
-                if (!simulation.profile().has(Fault.PLANNED_WORK)) {
+                boolean planned = simulation.profile().has(Fault.PLANNED_WORK);
+                process.featureLevel = planned ? FeatureLevel.PENDING_WORK : FeatureLevel.MANAGED_STATE;
+                if (!planned) {
                     engine.later(random.between(4 * timeout, 30 * timeout), "", () -> upgrade(process));
                 }
             }
