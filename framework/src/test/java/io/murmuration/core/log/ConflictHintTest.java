@@ -102,7 +102,8 @@ class ConflictHintTest {
 
     @Test
     void goesToTheBaseAtOnceIfAShortLogEndsBeforeIt() {
-        LogTail leader = Logs.tail(new EntryId(50, 1), List.of(Logs.entry(51, 1), Logs.entry(52, 1), Logs.entry(53, 1)));
+        LogTail leader =
+                Logs.tail(new EntryId(50, 1), List.of(Logs.entry(51, 1), Logs.entry(52, 1), Logs.entry(53, 1)));
 
         assertThat(ConflictHint.previous(leader, 53, new EntryId(7, 1))).isEqualTo(50);
     }

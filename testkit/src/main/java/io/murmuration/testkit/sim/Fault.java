@@ -179,8 +179,8 @@ public enum Fault {
     LASTING_FAULTS,
     /**
      * Not a fault: an operator restarts or upgrades each node that {@code ok-to-stop} allows, and drains the nodes of a
-     * service. No call may take longer than two election timeouts. Such a run has at least three nodes, no faults, and
-     * lasts for at least 40 election timeouts.
+     * service. No call may take longer than two election timeouts. Such a run has at least three nodes, no fault
+     * meanwhile, and lasts for at least 40 election timeouts.
      *
      * @since 0.4.0
      */

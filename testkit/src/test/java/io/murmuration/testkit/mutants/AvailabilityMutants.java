@@ -23,9 +23,12 @@ final class AvailabilityMutants {
                                 "progress.probeFrom(progress.match() + 1);")
                         .withFaults("LASTING_FAULTS")
                         .caughtBy("CATCH_UP_WASTE"),
-Mutant.of("walks back to the base", SOURCE, "a short log costs one round trip for each retained entry")
-.patch("core/log/ConflictHint.java", "if (end < rejected", "if (hint.index() >= base && end < rejected")
-.caughtByUnitTest(CORE + "log.ConflictHintTest#goesToTheBaseAtOnceIfAShortLogEndsBeforeIt"));
+                Mutant.of("walks back to the base", SOURCE, "a short log costs one round trip for each retained entry")
+                        .patch(
+                                "core/log/ConflictHint.java",
+                                "if (end < rejected",
+                                "if (hint.index() >= base && end < rejected")
+                        .caughtByUnitTest(CORE + "log.ConflictHintTest#goesToTheBaseAtOnceIfAShortLogEndsBeforeIt"));
     }
 
     static List<Mutant> plannedWork() {

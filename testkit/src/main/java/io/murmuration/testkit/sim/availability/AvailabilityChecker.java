@@ -112,7 +112,7 @@ public final class AvailabilityChecker {
         return ready.get(host);
     }
 
-    /** Updates which callers are covered. Called once per election timeout. */
+    /** Updates which callers are covered. Called at least once per election timeout. */
     void sample() {
         for (SimNode node : deployment.groups().get(0).nodes()) {
             int host = node.number();

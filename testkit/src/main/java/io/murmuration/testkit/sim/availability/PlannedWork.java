@@ -38,7 +38,9 @@ final class PlannedWork extends SteadyRun {
                             NEW_TIMEOUTS * group.group().electionTimeout().toNanos()));
         }
         int first = victim();
-        if (!restart(first, DOWN_TIMEOUTS_MAX)) {
+        if (random.chance(0.3)) {
+            fallBehind(first);
+        } else if (!restart(first, DOWN_TIMEOUTS_MAX)) {
             return false;
         }
         // The first node may still be catching up.
@@ -49,6 +51,22 @@ final class PlannedWork extends SteadyRun {
         }
         engine.runFor(random.between(3 * timeout, 8 * timeout));
         return true;
+    }
+
+    /** Cuts a node off for a while. Unlike one that has restarted, it does not report that it is catching up. */
+    private void fallBehind(int host) {
+        long until = engine.now() + random.between(12, DOWN_TIMEOUTS_MAX) * timeout;
+        engine.trace(node(host).name() + " is cut off");
+        for (int other = 0; other < hosts; other++) {
+            checker.stops(other);
+            if (other != host) {
+                engine.network().cut(host, other, until);
+                engine.network().cut(other, host, until);
+            }
+        }
+        engine.runUntil(until);
+        IntStream.range(0, hosts).forEach(checker::started);
+        checker.sample();
     }
 
     /** Returns false if the node may not stop, as in a group of two. */

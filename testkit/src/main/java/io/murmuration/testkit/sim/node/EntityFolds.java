@@ -59,7 +59,8 @@ final class EntityFolds implements StateMachine.Observer {
             throw Invariant.SAME_STATE.violatedBy(node.name() + " counts " + after.size() + " entities at index "
                     + meta.index() + ", but has " + table.size() + ".");
         }
-        requireBounded(meta.index(), Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
+        requireBounded(
+                meta.index(), Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
         live = result.state();
         plain = EntityState.rewrapped(result.state(), after.with(table));
         Applied<?, ?> detached =
@@ -82,7 +83,9 @@ final class EntityFolds implements StateMachine.Observer {
         long bytesMax = disk == null ? Long.MAX_VALUE : 2 * disk.changesBytesMax();
         if (before.trimmed().heapBytes() < bytesMax) {
             foldsOverBudget = 0;
-        } else if (after.heapBytes() > before.heapBytes() && !isInsideNotedRange(index) && ++foldsOverBudget > FOLDS_OVER_BUDGET_MAX) {
+        } else if (after.heapBytes() > before.heapBytes()
+                && !isInsideNotedRange(index)
+                && ++foldsOverBudget > FOLDS_OVER_BUDGET_MAX) {
             throw Invariant.TABLE_BOUNDED.violatedBy(node.name() + " keeps folding with " + after.heapBytes()
                     + " bytes of changes, although its share of the heap is " + bytesMax + ".");
         }

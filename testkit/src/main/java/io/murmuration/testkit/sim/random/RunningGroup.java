@@ -188,7 +188,8 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
     /** Whether this run checks availability, but not for such a call. */
     boolean exempts(SimNode node, boolean read) {
         SteadyRun steady = simulation.steady();
-        return steady != null && (steady.checker().exempts(node) || (read && !steady.checker().servesReadFunctions(node)));
+        return steady != null
+                && (steady.checker().exempts(node) || (read && !steady.checker().servesReadFunctions(node)));
     }
 
     void checkAvailability(SimCall call) {

@@ -149,7 +149,8 @@ public final class SimClients implements CallLog {
         // One client only reads. A writer blocks on a node that cannot commit, so it would never see stale state.
         boolean read = (caller % requestedCount == requestedCount - 1 && requestedCount > 1) || random.chance(reads);
         boolean local = random.chance(0.2);
-        long timeout = random.chance(group.exempts(node, read) ? 1 : 0.1) ? random.around(callTimeout / 50) + 1 : callTimeout;
+        long timeout =
+                random.chance(group.exempts(node, read) ? 1 : 0.1) ? random.around(callTimeout / 50) + 1 : callTimeout;
         if (!node.up()) {
             next(caller, 50 * FaultProfile.MILLI);
         } else if (read || group.awaitsDryRuns()) {
