@@ -223,12 +223,12 @@ public final class Loader {
 
     /**
      * Repeats a call that has timed out if others were decided meanwhile, because the bank is then slow but not down.
-     * Accounts are opened first, when nodes are at their slowest, so it then suffices that a node has accepted the
-     * call.
+     * An account is safe to open at any time, so that ends only after several timeouts without progress.
      */
     private Reply whileSlow(boolean opens, Attempt attempt) throws InterruptedException {
         Reply failure = null;
-        for (int timeouts = 1; ; timeouts++) {
+        int timeouts = 0;
+        while (true) {
             long before = decided.get();
             Reply reply = attempt.send();
             if (reply instanceof Reply.Answered) {
@@ -237,8 +237,9 @@ public final class Loader {
             }
             // A later refusal does not show that an earlier attempt had no effect.
             failure = failure instanceof Reply.Unknown ? failure : reply;
-            boolean slow = decided.get() != before || (opens && failure instanceof Reply.Unknown);
-            if (stopped || timeouts == TIMEOUTS_MAX || !slow) {
+            boolean progressed = decided.get() != before;
+            timeouts = opens && progressed ? 0 : timeouts + 1;
+            if (stopped || timeouts == TIMEOUTS_MAX || (!opens && !progressed)) {
                 return failure;
             }
         }

@@ -170,7 +170,7 @@ class BankClientTest {
     @Test
     void aLoadKeepsOpeningAccountsAtABankThatIsSlow() throws Exception {
         // The client's backoff allows at most seven attempts before its timeout.
-        script.addAll(Collections.nCopies(8, 504));
+        script.addAll(Collections.nCopies(8, 503));
         script.addAll(Collections.nCopies(8, 200));
 
         try (BankClient client = new BankClient(List.of(url()), TRY)) {
