@@ -1,6 +1,7 @@
 package io.murmuration;
 
 import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.dispatch.StarvationMonitor;
 import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.group.RemovalRule;
 import io.murmuration.actor.node.NodeRuntime;
@@ -195,5 +196,10 @@ final class NodeGroupHost implements GroupHost {
     public void supersede(Replica<?> replica, String groupId, String successorId, List<String> nodes) {
         ((GatewayReplica<?>) replica)
                 .tellGroup(new GroupMessage.Supersede(UUID.fromString(groupId), UUID.fromString(successorId), nodes));
+    }
+
+    @Override
+    public boolean isStarved() {
+        return StarvationMonitor.of(system).problem() != null;
     }
 }

@@ -106,4 +106,13 @@ public interface GroupHost {
      * application does not call them directly, and report its calls to the {@link #observer}.
      */
     default void excludeFromObservation(String group) {}
+
+    /**
+     * {@return whether this node reports that it is starved of CPU, so that it should not be given leaderships}
+     *
+     * @since 0.4.0
+     */
+    default boolean isStarved() {
+        return false;
+    }
 }

@@ -170,7 +170,9 @@ public final class ServiceNode {
     }
 
     private CompletionStage<Duration> act(PlacementMap map, Map<Integer, Inspection> inspections) {
-        Profile profile = new Profile(settings.zone(), host, avoidsLeadership);
+        // A starved node would lose each leadership again to its healthy followers.
+        Profile profile = new Profile(
+                settings.zone(), host, avoidsLeadership || context.groups().isStarved());
         Agent.Round round = agent.round(map, inspections, profile, scheduler.nanos());
         boolean busy = map.header().planning()
                 || !ready.isDone()
