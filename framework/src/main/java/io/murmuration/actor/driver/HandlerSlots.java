@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A share is relative to the slots that are still free, so handlers that block always leave some to the others. One
  * type of effect in one group, a <em>lane</em>, can take half of the slots, and one type or group three quarters. A
- * lane without a call may exceed these shares. The last eighth is reserved for types without a call.
+ * lane without a call may exceed these shares. The last eighth is reserved for types with few calls, and half of it for
+ * types without any.
  */
 public final class HandlerSlots {
     /** The default of {@code murmuration.effect-handlers-max}. */
@@ -140,7 +141,7 @@ public final class HandlerSlots {
     private boolean admits(Lane lane) {
         int ofType = usedByType.getOrDefault(lane.type, 0);
         if (free <= reserved) {
-            return free > 0 && ofType == 0;
+            return ofType < free && (ofType == 0 || free > reserved / 2);
         }
         return lane.used == 0 || (lane.used < free && Math.max(ofType, lane.group.used) < 3L * free);
     }

@@ -26,7 +26,9 @@ final class HandlerSlotsTest {
                         .map(i -> takeAll(slots.join(), "sql"))
                         .sum())
                 .isEqualTo(112);
-        assertThat(takeAll(slots.join(), "mail")).isPositive();
+        assertThat(takeAll(slots.join(), "mail")).isEqualTo(8);
+        assertThat(IntStream.range(0, 8).map(i -> takeAll(slots.join(), "t" + i)))
+                .containsOnly(1);
     }
 
     @Test
