@@ -171,8 +171,8 @@ public final class ServiceNode {
 
     private CompletionStage<Duration> act(PlacementMap map, Map<Integer, Inspection> inspections) {
         // A starved node would lose each leadership again to its healthy followers.
-        Profile profile = new Profile(
-                settings.zone(), host, avoidsLeadership || context.groups().isStarved());
+        boolean spared = context.groups().isStarved() && !map.needsAsLeader(settings.node());
+        Profile profile = new Profile(settings.zone(), host, avoidsLeadership || spared);
         Agent.Round round = agent.round(map, inspections, profile, scheduler.nanos());
         boolean busy = map.header().planning()
                 || !ready.isDone()

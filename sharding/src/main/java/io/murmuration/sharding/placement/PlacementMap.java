@@ -39,6 +39,34 @@ public record PlacementMap(Header header, TreePMap<String, NodeEntry> nodes, Tre
         return shards.values().stream().anyMatch(shard -> shard.uses(node));
     }
 
+    /**
+     * {@return whether a draining node leads a shard that it can pass only to this voter} A voter that already accepts
+     * leaderships stays needed, or two that have offered themselves at once would both withdraw.
+     */
+    public boolean needsAsLeader(String node) {
+        return shards.values().stream()
+                .filter(shard ->
+                        shard.number() != PLACEMENT && shard.voters().contains(node) && isLedByDrainingNode(shard))
+                .anyMatch(shard -> mayLead(node)
+                        || shard.voters().stream()
+                                .noneMatch(
+                                        voter -> mayLead(voter) && !shard.lost().contains(voter)));
+    }
+
+    private boolean isLedByDrainingNode(ShardEntry shard) {
+        String leader = leader(shard);
+        NodeEntry known = leader == null ? null : nodes.get(leader);
+        return known != null && !known.hosts();
+    }
+
+    private boolean mayLead(String node) {
+        NodeEntry known = nodes.get(node);
+        return known != null
+                && known.alive()
+                && known.hosts()
+                && !known.profile().avoidsLeadership();
+    }
+
     /** {@return whether a leader of every shard has reported} */
     public boolean allShardsExist() {
         ServiceIdentity identity = header.identity();
