@@ -51,6 +51,37 @@ final class StopRuleTest {
         assertThat(List.of("n2", "n3", "n4")).allMatch(node -> reasons(node).isEmpty());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"forked", "stopped", "stalled", "follower"})
+    void unreadableEntitiesDoNotHoldAReplicaThatIsOutOfService(String role) {
+        group("g", "n1", "n2", "n3");
+        finding(replica("n3"), "UNREADABLE_ENTITIES", "n3");
+        replica("n2").put("role", role).put("why", "It is down or has no state.");
+
+        assertThat(reasons("n3")).containsExactly("g NO_MAJORITY");
+        assertThat(reasons("n2")).isEmpty();
+    }
+
+    @Test
+    void unreadableEntitiesHoldAReplicaThatLagsUnlessItsDiskIsStalled() {
+        group("g", "n1", "n2", "n3");
+        finding(replica("n3"), "UNREADABLE_ENTITIES", "n3");
+        finding(replica("n2"), "NOT_APPLIED", "n2");
+        assertThat(reasons("n2")).containsExactly("g UNREADABLE_ENTITIES");
+
+        finding(replica("n2"), "STALLED", "n2");
+        assertThat(reasons("n2")).isEmpty();
+    }
+
+    @Test
+    void theScanOfARemovedReplicaHoldsNoNode() {
+        group("g", "n1", "n2", "n3");
+        group("h", "n4");
+        scanning.add("n4");
+
+        assertThat(reasons("n2")).isEmpty();
+    }
+
     @Test
     void anyOneOfThreeHealthyVotersCanStop() {
         group("g", "n1", "n2", "n3");

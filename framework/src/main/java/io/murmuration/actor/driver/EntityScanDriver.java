@@ -9,7 +9,7 @@ import io.murmuration.core.apply.entities.UnreadableKeys;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -30,6 +30,7 @@ final class EntityScanDriver {
     private UnreadableKeys found = new UnreadableKeys(List.of());
     private Members membersBeforeRestart = Members.NONE;
     private @Nullable EntityScan scan;
+    private boolean listed;
     private long sliceAt = Deadline.NEVER;
     private long reportAt = Deadline.NEVER;
 
@@ -53,10 +54,14 @@ final class EntityScanDriver {
         RowTable table = core.hasState() ? core.appliedState().table() : null;
         if (table != null && table.size() > 0) {
             scan = table.newScan();
-            node.began(replica.group());
             sliceAt = node.nextTurn(host.nanos());
         }
         found = new UnreadableKeys(scan == null && core.hasState() ? List.of() : suspects);
+        // Suspects hold a rollout until there is a state in which to check them.
+        listed = scan != null || !found.keys().isEmpty();
+        if (listed) {
+            node.began(replica.group());
+        }
         report();
     }
 
@@ -65,6 +70,9 @@ final class EntityScanDriver {
             scan.close();
             scan = null;
             sliceAt = Deadline.NEVER;
+        }
+        if (listed) {
+            listed = false;
             node.ended(replica.group());
         }
     }
@@ -102,10 +110,6 @@ final class EntityScanDriver {
             host.log().warn("[{} machine] {}", replica.label(), sentence());
             report();
         }
-        TableFailed failure = slice.failure();
-        if (failure != null && failure.kind() != TableFailed.Kind.CLOSED) {
-            host.log().warn("[{} machine] the scan of entities ends early ({})", replica.label(), failure.getMessage());
-        }
         if (slice.ended()) {
             stop();
         } else {
@@ -138,6 +142,6 @@ final class EntityScanDriver {
 
     /** See {@link UnreadableKeys#sentence}. */
     String sentence() {
-        return found.sentence();
+        return Remedy.named(found.sentence(), replica.group());
     }
 }

@@ -53,9 +53,11 @@ public final class EntityScans {
         running.remove(group);
     }
 
-    /** The groups whose scan has not ended. */
+    /** The groups whose scan has not ended, or whose suspects wait for one. */
     public synchronized List<String> running() {
-        return List.copyOf(running);
+        Set<String> groups = new TreeSet<>(running);
+        groups.addAll(suspects.keySet());
+        return List.copyOf(groups);
     }
 
     synchronized void leaveSuspects(String group, Suspects left) {

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param scanning the groups whose entities one node has not all decoded yet
  * @param unreadable the groups in which it has found some that it cannot decode
+ * @param stalled the groups in which its disk or an actor is stalled
  */
-public record EntityCheck(List<String> scanning, List<String> unreadable) {
+public record EntityCheck(List<String> scanning, List<String> unreadable, List<String> stalled) {
     /** Reads the response of {@code /explain}. */
     static EntityCheck of(JsonNode explanations) {
         return new EntityCheck(
@@ -24,16 +25,23 @@ public record EntityCheck(List<String> scanning, List<String> unreadable) {
                         .valueStream()
                         .map(JsonNode::asText)
                         .toList(),
-                explanations
-                        .path("groups")
-                        .valueStream()
-                        .filter(group ->
-                                group.path("findings").findValuesAsText("kind").contains("UNREADABLE_ENTITIES"))
-                        .map(group -> group.path("group").asText())
-                        .toList());
+                groupsWith("UNREADABLE_ENTITIES", explanations),
+                groupsWith("STALLED", explanations));
     }
 
-    /** A node that cannot read entities itself is not held, because its restart is the remedy. */
+    private static List<String> groupsWith(String kind, JsonNode explanations) {
+        return explanations
+                .path("groups")
+                .valueStream()
+                .filter(group -> group.path("findings").findValuesAsText("kind").contains(kind))
+                .map(group -> group.path("group").asText())
+                .toList();
+    }
+
+    /**
+     * A node that cannot read entities itself is not held, because its restart is the remedy. Nor is a replica that is
+     * out of service, because the other node cannot stop before it is back.
+     */
     static List<Blocker> blockers(NodeReport own, Collection<NodeReport> all) {
         if (!own.entities().unreadable().isEmpty()) {
             return List.of();
@@ -41,8 +49,18 @@ public record EntityCheck(List<String> scanning, List<String> unreadable) {
         return all.stream()
                 .filter(other -> !other.node().equals(own.node()))
                 .flatMap(other -> own.replicas().stream()
+                        .filter(replica -> serves(own, replica) && hosts(other, replica.group()))
                         .flatMap(replica -> Stream.ofNullable(other.entities().blocker(other.node(), replica.group()))))
                 .toList();
+    }
+
+    private static boolean serves(NodeReport own, NodeReport.ReplicaReport replica) {
+        return !replica.troubled() && !own.entities().stalled().contains(replica.group());
+    }
+
+    /** A node still lists a group as scanning if the replica was removed between a failed fold and its restart. */
+    private static boolean hosts(NodeReport node, String group) {
+        return node.replicas().stream().anyMatch(replica -> replica.group().equals(group));
     }
 
     private @Nullable Blocker blocker(String node, String group) {
@@ -52,13 +70,14 @@ public record EntityCheck(List<String> scanning, List<String> unreadable) {
                     Reason.UNREADABLE_ENTITIES,
                     "The release on " + node
                             + " cannot read some entities; \"murmuration explain\" names them. First roll " + node
-                            + " back, or deploy a release on it that reads them.");
+                            + " back, or deploy a release on it that reads them. If its disk is at fault, repair it.");
         }
         return scanning.contains(group)
                 ? new Blocker(
                         group,
                         Reason.SCANNING_ENTITIES,
-                        node + " is still checking that its release can read all entities. Wait until it has finished.")
+                        node + " is still checking that its release can read all entities. Wait until it has finished,"
+                                + " unless \"murmuration explain\" reports that its replica has failed.")
                 : null;
     }
 }

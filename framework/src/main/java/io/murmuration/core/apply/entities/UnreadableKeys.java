@@ -1,6 +1,8 @@
 package io.murmuration.core.apply.entities;
 
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.core.model.text.Remedy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -21,6 +23,7 @@ public final class UnreadableKeys {
     private int chars;
     private long count;
     private String error = "";
+    private String aborted = "";
     private boolean ended;
 
     /** {@code suspects} were unreadable in an earlier state. They count as such until the scan ends without them. */
@@ -38,7 +41,14 @@ public final class UnreadableKeys {
             unconfirmed.remove(key);
             keep(key);
         }
-        if (slice.ended() && slice.failure() == null) {
+        TableFailed failure = slice.failure();
+        if (failure != null && failure.kind() != TableFailed.Kind.CLOSED) {
+            aborted = "This node could not check all of its entities. " + failure.getMessage()
+                    + (failure.kind() == TableFailed.Kind.CORRUPT
+                            ? " If the group has other members, " + Remedy.command("verify")
+                                    + " makes this one fetch their table. Otherwise restore a backup."
+                            : " Then restart the node, which repeats the check.");
+        } else if (slice.ended() && failure == null) {
             ended = true;
             keys.removeAll(unconfirmed);
         }
@@ -55,8 +65,12 @@ public final class UnreadableKeys {
         return List.copyOf(keys);
     }
 
-    /** The problem and its remedy, or empty if the scan has found nothing. */
+    /** The problem and its remedy, or empty if the scan has neither found anything nor failed. */
     public String sentence() {
+        return (undecodable() + " " + aborted).strip();
+    }
+
+    private String undecodable() {
         return count == 0
                 ? ""
                 : String.format(

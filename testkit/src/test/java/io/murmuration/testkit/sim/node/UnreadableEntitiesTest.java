@@ -174,12 +174,15 @@ final class UnreadableEntitiesTest {
         assertThat(leader.refuses("k999")).isTrue();
 
         follower.stop();
+        assertThat(followersNode.running()).as("until its restart").containsExactly("g");
         Member downloading = follower(STRICT, null);
         pass(30_000);
+        assertThat(followersNode.running()).as("without a state").containsExactly("g");
         assertThat(leader.refuses("k999")).isTrue();
 
         downloading.driver.receive(new MachineMessage.Restore(downloading.own(image(3_001, key -> true))));
         pass(30_000);
+        assertThat(followersNode.running()).isEmpty();
         assertThat(leader.refuses("k999")).isTrue();
     }
 
