@@ -120,7 +120,10 @@ final class GroupSamplesTest {
     @Test
     void explainReportsWhatAMembershipChangeWaitsFor() {
         Replica<Long> counter = start("explained");
-        Awaitility.await().atMost(TIMEOUT).until(() -> join(counter.explain()).isHealthy());
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .until(() -> join(counter.explain()).findings().stream()
+                        .allMatch(finding -> finding.kind() == Finding.Kind.CPU_STARVED));
 
         AtomicReference<CompletionStage<String>> said = new AtomicReference<>(make(counter, List.of("n1", "n2")));
 

@@ -188,7 +188,9 @@ final class MetricsTest {
         List.of(hang, first, second).forEach(LocalNodes::result);
         scrape = nodes.await(
                 1,
-                drained -> assertThat(drained.sum("queue_bytes") + drained.sum("findings"))
+                drained -> assertThat(drained.sum("queue_bytes")
+                                + drained.sum("findings")
+                                - drained.sum("findings kind=cpu_starved"))
                         .isZero());
         assertThat(scrape.value("fsync_duration_seconds_bucket le=1.0"))
                 .isLessThan(scrape.value("fsync_duration_seconds_count"));

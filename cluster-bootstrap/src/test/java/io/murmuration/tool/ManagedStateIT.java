@@ -94,6 +94,7 @@ final class ManagedStateIT {
         Awaitility.await().atMost(LONG).until(() -> {
             for (Replica<Long> each : List.of(leader, follower)) {
                 assertThat(result(each.explain()).findings())
+                        .filteredOn(finding -> finding.kind() != Kind.CPU_STARVED)
                         .allMatch(finding -> finding.kind().affectsReplication());
             }
             return result(leader.status()).effects() == 0;
@@ -246,6 +247,7 @@ final class ManagedStateIT {
                 .contains(BAD, newKey));
         await(() -> assertThat(result(replica.status()).effects()).isEqualTo(failing));
         assertThat(result(replica.explain()).findings())
+                .filteredOn(finding -> finding.kind() != Kind.CPU_STARVED)
                 .filteredOn(finding -> !finding.kind().affectsReplication())
                 .allMatch(finding -> finding.kind() == Kind.EFFECT_FAILING);
         assertThat(metric("n1", "timers_fired_total") + metric("n1", "fold_exceptions_total"))
@@ -316,7 +318,9 @@ final class ManagedStateIT {
             Slow.readable.complete(null);
         }
         result(asked);
-        await(() -> assertThat(result(replica.explain()).findings()).isEmpty());
+        await(() -> assertThat(result(replica.explain()).findings())
+                .filteredOn(finding -> finding.kind() != Kind.CPU_STARVED)
+                .isEmpty());
     }
 
     private static void assertFails(CompletionStage<?> stage, Class<? extends Throwable> type) {

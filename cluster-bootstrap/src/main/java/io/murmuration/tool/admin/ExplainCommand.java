@@ -12,8 +12,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "explain",
         description = "Says what is wrong with each group on the given nodes, and what to do. Exits with 1 if there is"
-                + " a finding. With --wait, findings about timers, effects and pending upgrades are only printed. Only"
-                + " the leader reports on the other members.",
+                + " a finding other than CPU_STARVED. With --wait, findings about timers, effects and pending"
+                + " upgrades are only printed. Only the leader reports on the other members.",
         footerHeading = "%nExample:%n",
         footer = "  murmuration explain --wait --url http://10.0.0.1:7626,http://10.0.0.2:7626")
 public final class ExplainCommand extends HealthCommand {

@@ -2,6 +2,7 @@ package io.murmuration.tool.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.Finding;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -62,11 +63,21 @@ abstract class HealthCommand extends RemoteCommand {
                 problems.forEach(problem -> output.line("%s", problem));
                 document(reports, conflicts, healthy);
                 // Scripts gate a rolling restart on --wait, which a failing effect must not stop.
-                return healthy && (wait || problems.isEmpty()) ? ExitCodes.FINE : ExitCodes.PROBLEM;
+                return healthy && (wait || problems.size() == starvationFindings(reports))
+                        ? ExitCodes.FINE
+                        : ExitCodes.PROBLEM;
             }
             progress("Waiting: " + problems.stream().findFirst().orElse("a node is not healthy."));
             pause(RETRY);
         }
+    }
+
+    /** They are only printed, because a busy machine must not fail a script while its groups work. */
+    private static long starvationFindings(List<ObjectNode> reports) {
+        return groups(reports).stream()
+                .flatMap(group -> group.path("findings").findValuesAsText("kind").stream())
+                .filter(Finding.Kind.CPU_STARVED.name()::equals)
+                .count();
     }
 
     /** With {@code --wait}, the node that names the others may be restarting. */

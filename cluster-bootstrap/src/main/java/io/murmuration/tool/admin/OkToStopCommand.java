@@ -47,6 +47,9 @@ public final class OkToStopCommand extends RemoteCommand {
     /** An election takes one or two election timeouts, and a few more after split votes. */
     private static final int ELECTION_TIMEOUTS = 10;
 
+    /** Only time tells how an election or a scan ends, so these are awaited even without {@code --wait}. */
+    private static final Set<Reason> UNDECIDED = Set.of(Reason.ELECTING, Reason.SCANNING_ENTITIES);
+
     @Parameters(paramLabel = "NODE", description = "The name of the node.")
     private String node = "";
 
@@ -92,8 +95,7 @@ public final class OkToStopCommand extends RemoteCommand {
                     answers = askAll();
                     blockers = judge(answers, committed);
                 }
-                // Only time tells an election from a lost quorum, so that is awaited even without --wait.
-                boolean retry = wait || blockers.stream().allMatch(blocker -> blocker.reason() == Reason.ELECTING);
+                boolean retry = wait || blockers.stream().map(Blocker::reason).allMatch(UNDECIDED::contains);
                 if (blockers.isEmpty() || !retry || isLate()) {
                     return finish(answers, blockers);
                 }

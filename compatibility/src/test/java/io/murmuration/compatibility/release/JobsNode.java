@@ -1,6 +1,5 @@
 package io.murmuration.compatibility.release;
 
-import io.murmuration.Explanation;
 import io.murmuration.GroupClient;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
@@ -72,7 +71,11 @@ record JobsNode(Murmuration murmuration, List<Target> targets, ShardedService se
         return switch (words[0]) {
             case "start" -> target(words[1]).start(Integer.parseInt(words[2]));
             case "done" -> target(words[1]).done(Jobs.Step.valueOf(words[2]));
-            case "findings" -> onEachReplica(replica -> replica.explain().thenApply(Explanation::findings));
+            case "findings" ->
+                onEachReplica(replica -> replica.explain()
+                        .thenApply(explanation -> explanation.findings().stream()
+                                .filter(finding -> !finding.kind().name().equals("CPU_STARVED"))
+                                .toList()));
             case "ready" -> service.ready();
             case "pause" -> service.admin().pauseDeliveries(pauseId(words[1]), Duration.ofHours(1), TIMEOUT);
             case "resume" -> service.admin().resumeDeliveries(pauseId(words[1]), TIMEOUT);

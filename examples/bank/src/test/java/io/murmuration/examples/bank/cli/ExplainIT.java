@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ExplainIT {
     private static final Duration WITHIN = Duration.ofSeconds(60);
+    private static final String STARVED = "This node is starved of CPU.*";
     private static final String DOES_NOT_ANSWER =
             "This node does not respond: start it, or check that its port is reachable\\.";
 
@@ -52,9 +53,10 @@ class ExplainIT {
             fleet.nodes().forEach(node -> well.put(node.id(), well(node.id(), leader)));
             awaitSaid(well);
             JsonNode json = asked(fleet, stays);
-            assertThat(json.path("well").asBoolean()).isTrue();
+            assertThat(json.path("well").asBoolean())
+                    .isEqualTo(json.path("findings").isEmpty());
             assertThat(json.path("group").asText()).isEqualTo("bank");
-            assertThat(json.path("findings")).isEmpty();
+            assertThat(findings(json)).isEmpty();
             assertThat(health(fleet.node(stays), "ready")).isEqualTo(200);
 
             assertThat(fleet.reference(frozen).pause()).isTrue();
@@ -62,7 +64,7 @@ class ExplainIT {
                     + " [\\d,]+ of [\\d,]+\\. Check that it is running, has started this group and is reachable from"
                     + " this node\\.";
             awaitSaid(Map.of(leader, silent, frozen, DOES_NOT_ANSWER, stays, well.get(stays)));
-            JsonNode finding = asked(fleet, leader).path("findings").path(0);
+            JsonNode finding = findings(asked(fleet, leader)).get(0);
             assertThat(finding.path("kind").asText()).isEqualTo("MEMBER_BEHIND");
             assertThat(finding.path("about").asText()).isEqualTo(frozen);
             assertThat(finding.path("sentence").asText()).matches(silent);
@@ -78,7 +80,7 @@ class ExplainIT {
             JsonNode alone = asked(fleet, stays);
             assertThat(alone.path("well").asBoolean()).isFalse();
             assertThat(alone.path("summary").asText()).startsWith("No leader is known in term ");
-            assertThat(alone.path("findings").path(0).path("kind").asText()).isEqualTo("NO_LEADER");
+            assertThat(findings(alone).get(0).path("kind").asText()).isEqualTo("NO_LEADER");
             assertThat(health(fleet.node(stays), "ready"))
                     .as("it knows no leader")
                     .isEqualTo(500);
@@ -89,18 +91,25 @@ class ExplainIT {
         }
     }
 
-    private static String well(String node, String leader) {
-        return "Node " + node + " found no problems: " + leader + " is the leader in term \\d+; the log of " + node
-                + " ends at index [\\d,]+, is committed up to [\\d,]+ and applied up to [\\d,]+\\.";
+    private static List<JsonNode> findings(JsonNode explanation) {
+        return explanation
+                .path("findings")
+                .valueStream()
+                .filter(finding -> !finding.path("kind").asText().equals("CPU_STARVED"))
+                .toList();
     }
 
-    /** What the command prints: exactly one line of each node. */
+    private static String well(String node, String leader) {
+        return STARVED + "|Node " + node + " found no problems: " + leader + " is the leader in term \\d+; the log of "
+                + node + " ends at index [\\d,]+, is committed up to [\\d,]+ and applied up to [\\d,]+\\.";
+    }
+
+    /** What the command prints: exactly one line of each node, besides that on a slow machine it is starved. */
     private void awaitSaid(Map<String, String> lines) {
         StringBuilder expected = new StringBuilder();
         new TreeMap<>(lines)
-                .forEach((node, sentence) -> expected.append(String.format("%-5s ", node))
-                        .append(sentence)
-                        .append("\\R"));
+                .forEach((node, sentence) ->
+                        expected.append(String.format("(%-5s %s\\R)?%-5s (%s)\\R", node, STARVED, node, sentence)));
         await().atMost(WITHIN).untilAsserted(() -> assertThat(explain()).matches(Pattern.compile(expected.toString())));
         System.out.print(explain());
     }
