@@ -40,9 +40,10 @@ public final class Transfer {
         puller = new Snapshots(Logs.peer(to), SETTINGS, null);
     }
 
-    /** Offers the snapshot to the receiver, which requests the first chunk. */
+    /** Offers the snapshot to the receiver, which probes the holder and requests the first chunk. */
     public void begins() {
         pulled(puller.fetch(held, situation.now));
+        passes(1);
     }
 
     /** Delivers this many chunks. */

@@ -21,6 +21,7 @@ import io.murmuration.actor.replica.ElectionActor;
 import io.murmuration.actor.replica.LogActor;
 import io.murmuration.actor.replica.MachineActor;
 import io.murmuration.actor.replica.NodeHandlerSlots;
+import io.murmuration.actor.replica.NodeLinkWindows;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.replica.ReplicaContext;
@@ -186,6 +187,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
         ActorRef<LogMessage> log = spawn(
                 LogActor.create(
                         lean.with(journal),
+                        NodeLinkWindows.of(context.actor().getSystem()),
                         context.codec(),
                         context.group().machine().options(),
                         state.withoutState()),

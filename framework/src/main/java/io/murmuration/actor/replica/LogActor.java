@@ -9,6 +9,7 @@ import io.murmuration.core.log.Capabilities;
 import io.murmuration.core.log.LogSettings;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.time.LinkWindows;
 import io.murmuration.machine.MachineOptions;
 import java.util.Map;
 import org.apache.pekko.actor.typed.Behavior;
@@ -29,7 +30,11 @@ public final class LogActor {
      * @param machineWithoutState whether the state machine waits for another node's snapshot
      */
     public static Behavior<LogMessage> create(
-            ReplicaContext context, Codec codec, MachineOptions options, boolean machineWithoutState) {
+            ReplicaContext context,
+            LinkWindows links,
+            Codec codec,
+            MachineOptions options,
+            boolean machineWithoutState) {
         ReplicatedLog core = new ReplicatedLog(
                 context.self(),
                 new LogSettings(
@@ -48,6 +53,7 @@ public final class LogActor {
                                 options.needsDryRun(),
                                 options.version())),
                 context.recovered());
+        core.shareLinks(links);
         if (machineWithoutState) {
             core.machineWithoutState();
         }
@@ -62,7 +68,6 @@ public final class LogActor {
                             actor::getLog,
                             System::nanoTime,
                             delay -> timers.startSingleTimer(new LogMessage.Wake(), delay));
-                    core.shareLinks(NodeLinkWindows.of(actor.getSystem()));
                     lean.recorder().commitRecovered(core.commit());
                     return running(new LogDriver(lean.replica(), core, lean.memory(), host), core, lean.recorder());
                 })

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /** Holds the {@link LinkWindows} that all groups of an ActorSystem share. */
-final class NodeLinkWindows implements Extension {
+public final class NodeLinkWindows implements Extension {
     private static final ExtensionId<NodeLinkWindows> ID = new ExtensionId<>() {
         @Override
         public NodeLinkWindows createExtension(ActorSystem<?> system) {
@@ -16,7 +16,7 @@ final class NodeLinkWindows implements Extension {
 
     private final LinkWindows windows = new LinkWindows();
 
-    static LinkWindows of(ActorSystem<?> system) {
+    public static LinkWindows of(ActorSystem<?> system) {
         return system.registerExtension(ID).windows;
     }
 }

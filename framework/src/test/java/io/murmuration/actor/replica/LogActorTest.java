@@ -34,6 +34,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
+import io.murmuration.core.model.time.LinkWindows;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,7 @@ class LogActorTest {
     private final TestProbe<GatewayMessage> askersGateway = KIT.createTestProbe(GatewayMessage.class);
     private final ActorRef<LogMessage> log = KIT.spawn(LogActor.create(
             context(otherLog.ref(), askersGateway.ref()),
+            new LinkWindows(),
             new TestCodec(),
             Till.machine().options(),
             false));
@@ -323,6 +325,7 @@ class LogActorTest {
         TestInbox<StoreMessage> disk = TestInbox.create();
         BehaviorTestKit<LogMessage> kit = BehaviorTestKit.create(LogActor.create(
                 context(far.getRef(), askersGateway.ref()),
+                new LinkWindows(),
                 new TestCodec(),
                 Till.machine().options(),
                 false));
