@@ -561,7 +561,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         answered = 0;
         boolean forwarded = client.forwardsQueries();
         driver.receive(message);
-        if (!forwarded) {
+        if (!forwarded && client.forwardsQueries()) {
             passOnQueries();
         }
         answering(answered);

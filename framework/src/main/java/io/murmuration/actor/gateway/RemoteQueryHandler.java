@@ -45,8 +45,11 @@ final class RemoteQueryHandler {
     private final int replyBytesMax;
     private final Set<QueryKey> inFlight = ConcurrentHashMap.newKeySet();
 
-    /** Identifies a query in flight, to drop duplicates: a client that knows only this node resends while it waits. */
-    private record QueryKey(UUID gatewayId, long id) {}
+    /**
+     * Identifies a query in flight, to drop duplicates: a client that knows only this node resends while it waits. A
+     * relayed copy has another sender, and is answered on its own path.
+     */
+    private record QueryKey(String sender, UUID gatewayId, long id) {}
 
     /** A query with its group and the client node that sent it. */
     private record Caller(UUID group, String node, ClientRpc.Query query) {}
@@ -86,7 +89,7 @@ final class RemoteQueryHandler {
             long now,
             Executor decoder,
             BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
-        QueryKey key = new QueryKey(query.gatewayId(), query.id());
+        QueryKey key = new QueryKey(client, query.gatewayId(), query.id());
         Caller caller = new Caller(group, client, query);
         if (inFlight.size() >= OPEN_MAX) {
             refuse(caller, Refusal.OVERLOADED, "Too many queries are waiting to be decoded. Retry later.");

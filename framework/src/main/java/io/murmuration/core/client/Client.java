@@ -409,6 +409,9 @@ public final class Client {
     /** A node has answered a probe as the leader. */
     List<Effect> leaderAnswers(String leader, long now) {
         search.found(leader);
+        if (queries != null) {
+            queries.sendOverdueTo(leader, now);
+        }
         return proceed(now, new ArrayList<>());
     }
 

@@ -89,6 +89,10 @@ final class QueryTracker {
         /** The node that it was last sent to. */
         @Nullable
         String node;
+        /** Where it is sent next, or null for the next node in turn. */
+        @Nullable
+        String next;
+
         /** Whether that node's reply is still expected. */
         boolean waiting;
         /** When to retry elsewhere; undefined while it is unsent. */
@@ -179,6 +183,7 @@ final class QueryTracker {
                 continue;
             }
             asked.node = node;
+            asked.next = null;
             asked.asked.add(node);
             asked.waiting = true;
             unsent.remove(asked.request.number());
@@ -194,6 +199,9 @@ final class QueryTracker {
 
     /** The next node that is not being skipped, preferably not the one that was tried last. */
     private String next(Asked asked, long now) {
+        if (asked.next != null) {
+            return asked.next;
+        }
         String alive = lastAnswered;
         // A dead node is noticed only after the hold time, so a long poll is never used to probe one.
         boolean held = asked.hold != null && !asked.hold.isZero();
@@ -377,6 +385,15 @@ final class QueryTracker {
         for (Asked asked : open.values()) {
             asked.node = asked.waiting ? asked.node : null;
         }
+    }
+
+    /** Sends the queries that have waited for T to the leader, because several followers may be catching up. */
+    void sendOverdueTo(String leader, long now) {
+        for (Asked asked : timers) {
+            boolean overdue = asked.waiting && asked.hold == null && now - asked.request.askedAt() >= settings.tNanos();
+            asked.next = overdue && asked.declined == null && !asked.asked.contains(leader) ? leader : null;
+        }
+        resend(asked -> asked.next != null);
     }
 
     /** Skips all other nodes, instead of waiting for each of them in turn. */

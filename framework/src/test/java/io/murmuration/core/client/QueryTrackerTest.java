@@ -173,6 +173,23 @@ class QueryTrackerTest {
     }
 
     @Test
+    void overdueQueryGoesToTheLeaderOnce() {
+        joined();
+        ask(LONG);
+        List<String> untried = new ArrayList<>(THREE);
+        untried.remove(one().node());
+        assertThat(client.leaderAnswers(untried.get(0), now)).isEmpty();
+        pass(T);
+        untried.remove(one().node());
+        String leader = untried.get(0);
+
+        effects.addAll(client.leaderAnswers(leader, now));
+
+        assertThat(one().node()).isEqualTo(leader);
+        assertThat(client.leaderAnswers(leader, now)).isEmpty();
+    }
+
+    @Test
     void queryCarriesTheCallersRemainingTimeout() {
         joined();
         ask(Duration.ofMillis(1_500));

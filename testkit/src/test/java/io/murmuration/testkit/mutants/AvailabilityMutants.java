@@ -44,10 +44,9 @@ final class AvailabilityMutants {
                                 "")
                         .withFaults("PLANNED_WORK")
                         .caughtBy("NO_PLANNED_OUTAGE"),
-                Mutant.of("query waits 2 T for a stopped member", SOURCE, "a restart delays remote queries")
-                        .patch("core/client/QueryTracker.java", "(settings.tNanos() <<", "(2 * settings.tNanos() <<")
-                        .withShards("PLANNED_WORK")
-                        .caughtBy("NO_PLANNED_OUTAGE"),
+                Mutant.of("overdue query stays with followers", SOURCE, "it waits for each one that is catching up")
+                        .patch("core/client/Client.java", "queries.sendOverdueTo(leader, now);", "")
+                        .caughtByUnitTest(CORE + "client.QueryTrackerTest#overdueQueryGoesToTheLeaderOnce"),
                 Mutant.of("named target need not have replayed", SOURCE, "a shard's leadership moves too early")
                         .patch(COORDINATOR, "lag.caughtUp(named)", "named")
                         .caughtByUnitTest(CORE + "election.TransferCoordinatorTest#"
