@@ -82,6 +82,8 @@ final class StoppedGroupTest {
         await().atMost(LONG).until(() -> !node.system().printTree().contains("first"));
         Map<String, Long> before = instances();
         assertThat(before).containsKey(INDEX);
+        // A gauge shares its key with the sample that registered it. Any later sample has a second one.
+        before.computeIfPresent("io.murmuration.actor.metrics.GaugeValues$Series", (type, count) -> 2 * count);
 
         for (int round = 0; round < ROUNDS; round++) {
             churn(node, "churn" + round);

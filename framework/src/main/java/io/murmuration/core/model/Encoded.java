@@ -48,6 +48,6 @@ public record Encoded(int serializer, String manifest, byte[] bytes) {
 
     @Override
     public String toString() {
-        return "Encoded[" + serializer + " " + manifest + " " + bytes.length + " bytes]";
+        return "Encoded[" + serializer + " " + manifest.trim() + " " + bytes.length + " bytes]";
     }
 }

@@ -98,7 +98,8 @@ public final class FaultProfile {
 
     public FaultProfile(Set<Fault> allowed, int nodes, long timeout, long seed, @Nullable SteadyLoad steady) {
         this.steady = steady;
-        SimRandom random = SimRandom.named(seed, "profile");
+        // Users' tests rely on how harsh their seeds are, so this stream is the same in every release.
+        SimRandom random = new SimRandom(seed).split();
         this.seed = seed;
         this.allowed = allowed;
         this.timeout = timeout;

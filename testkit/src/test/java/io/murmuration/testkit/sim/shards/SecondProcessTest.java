@@ -19,7 +19,7 @@ final class SecondProcessTest {
     private final Accounts bank = new Accounts(1);
     private final ServiceSimulation simulation = new ServiceSimulation(
             new ServiceRun(
-                    bank.service(), Map.of(), null, List.of(), List.of(), bank, null, 1, 3, 1, 0, Set.of(), T, T),
+                    bank.service(), Map.of(), null, List.of(), List.of(), bank, null, 3, 3, 1, 0, Set.of(), T, T),
             new Trace(null));
     private final SimProcess second = simulation.twin();
     private final SimProcess first = simulation.process(second.name());
@@ -65,6 +65,7 @@ final class SecondProcessTest {
 
     @Test
     void joinsThePlacementGroupOnceTheFirstStaysDown() {
+        assertThat(simulation.settings("").repairs()).as("the seed replaces lost disks automatically").isTrue();
         first.crash(0);
 
         pass(100);
