@@ -55,7 +55,7 @@ final class SimulateTest {
                         System.getProperty("java.class.path"),
                         Simulate.class.getName(),
                         "--seed",
-                        "11",
+                        "13",
                         "--trace")
                 .redirectErrorStream(true)
                 .redirectOutput(file.toFile())

@@ -22,6 +22,9 @@ public final class EventFormatter {
     private static final Pattern ENTRY = Pattern.compile("Entry\\[id=([^,]+), timeMillis=\\d+, payload=");
     private static final Pattern ENCODED = Pattern.compile("Encoded\\[0 [\\w.$]*?([\\w]+) +\\d+ bytes]");
 
+    /** The replay check's digests may come from identity hashes, as for an enum. */
+    private static final Pattern DIGEST = Pattern.compile(", values=\\{[-\\d=, ]*}|, hash=-?\\d+");
+
     /** The text of these messages has identity hashes, which differ between two runs of a seed. */
     private static final Set<Class<?>> OPAQUE = Set.of(
             GatewayMessage.Mail.class,
@@ -42,6 +45,7 @@ public final class EventFormatter {
         text = ENTRY_ID.matcher(text).replaceAll("$1@$2");
         text = ENTRY.matcher(text).replaceAll("[$1 ");
         text = ENCODED.matcher(text).replaceAll("$1");
+        text = text.contains("Noted[") ? DIGEST.matcher(text).replaceAll("") : text;
         int at = text.indexOf("$$Lambda");
         return at < 0 ? text : text.substring(0, at).replaceAll("reader=\\S*$", "reader]");
     }
