@@ -32,8 +32,10 @@ final class AppliedLag {
     }
 
     List<VoterStatus> caughtUp(Collection<VoterStatus> heard) {
-        return heard.stream()
-                .filter(voter -> voter.said().applied() >= required)
-                .toList();
+        return heard.stream().filter(voter -> !isBehind(voter.said().applied())).toList();
+    }
+
+    boolean isBehind(long applied) {
+        return applied < required;
     }
 }

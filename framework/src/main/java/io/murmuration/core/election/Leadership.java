@@ -116,6 +116,12 @@ final class Leadership {
         state.probeHealth(now);
         confirmed(now);
         transfers.check(now);
+        transfers.checkLearners(this::appliedBy);
+    }
+
+    private long appliedBy(Peer peer) {
+        FollowerContact follower = followers.get(peer);
+        return follower == null || follower.said == null ? 0 : follower.said.applied();
     }
 
     /**
@@ -230,6 +236,7 @@ final class Leadership {
         updateMembers(now);
         quiesced.stream().filter(peer -> !followers.containsKey(peer)).forEach(this::wake);
         lease.membersChanged();
+        transfers.checkLearners(this::appliedBy);
         if (!reads.isEmpty()) {
             reads.waitFor(round + 1);
             startRound(now);

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ final class TransferCoordinator {
     private HandOverStep.@Nullable Wanted early;
 
     private final long earlyUntil;
+    private List<Peer> replaying = List.of();
     private boolean preferred;
     private boolean leaving;
     private boolean stuckReported;
@@ -79,6 +81,20 @@ final class TransferCoordinator {
             leave(heard, now);
         } else {
             transferAfterCatchUp(heard, now);
+        }
+    }
+
+    /** Tells Log when the learners that lag behind with their applied index have changed. */
+    void checkLearners(ToLongFunction<Peer> applied) {
+        if (state.members.learners().isEmpty() && replaying.isEmpty()) {
+            return;
+        }
+        List<Peer> behind = state.members.learners().stream()
+                .filter(learner -> lag.isBehind(applied.applyAsLong(learner)))
+                .toList();
+        if (!behind.equals(replaying)) {
+            replaying = behind;
+            answer(new HandOverStep.Replaying(behind));
         }
     }
 

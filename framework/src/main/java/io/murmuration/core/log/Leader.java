@@ -358,7 +358,11 @@ final class Leader {
 
     /** Handles a leadership transfer step from Election. */
     void transferStep(HandOverStep step, long now) {
-        transfer.step(step, now);
+        if (step instanceof HandOverStep.Replaying replaying) {
+            coordinator.replaying(replaying.learners(), now);
+        } else {
+            transfer.step(step, now);
+        }
     }
 
     /**

@@ -58,6 +58,7 @@ final class MembershipCoordinator {
     }
 
     private @Nullable PendingMembershipChange run;
+    private List<Peer> replaying = List.of();
     private boolean unfinished;
     private boolean left;
     private long leaveAt = Deadline.NEVER;
@@ -272,7 +273,14 @@ final class MembershipCoordinator {
         long end = state.tail().lastIndex();
         return current.caughtUp(newcomers, replication, state.commit(), end, now)
                 && implemented
+                && !replaying.containsAll(target.voters())
                 && current.canDecide(target, state.self(), replication, now);
+    }
+
+    /** A change waits while all its voters are among these learners, because their leader could answer no caller. */
+    void replaying(List<Peer> learners, long now) {
+        replaying = learners;
+        step(now);
     }
 
     /** Finishes a change that has reached its target. Requests that joined late need one more entry to list them. */

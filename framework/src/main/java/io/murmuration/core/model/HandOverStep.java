@@ -1,5 +1,6 @@
 package io.murmuration.core.model;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ public sealed interface HandOverStep {
      * campaign.
      */
     record Level(Peer to) implements HandOverStep {}
+
+    /** From Election: the learners that have yet to apply the log, and so could not take over from this node. */
+    record Replaying(List<Peer> learners) implements HandOverStep {}
 
     /** From Log: the transfer is abandoned. This node remains leader and accepts proposals again. */
     record GivenUp() implements HandOverStep {}

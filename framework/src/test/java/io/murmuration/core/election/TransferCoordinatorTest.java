@@ -150,6 +150,18 @@ final class TransferCoordinatorTest {
     }
 
     @Test
+    void newLearnerCountsAsReplayingUntilItReportsItsAppliedIndex() {
+        beats.pass(T.multipliedBy(3), well(), N2_WELL);
+        rig.members = new Members(THREE.voters(), List.of(), List.of(Rig.N4));
+
+        List<Effect> added = rig.election.membersChanged(rig.members, true, rig.now);
+        Beats later = new Beats(rig).pass(T, well(), N2_WELL, new Says(Rig.N4, END, 9, true, 0));
+
+        assertThat(added).contains(says(new HandOverStep.Replaying(List.of(Rig.N4))));
+        assertThat(later.only(Effect.HandOver.class)).containsExactly(says(new HandOverStep.Replaying(List.of())));
+    }
+
+    @Test
     void namedTargetIsChosenOnlyWhenItHasReplayedItsLog() {
         beats.pass(T.multipliedBy(3), well(), new Says(N2, END, 2, true, 0));
         List<Effect> replaying = step(new Wanted("n2"));

@@ -97,6 +97,21 @@ class LogChangeTest {
         assertThat(rig.responses().get(rig.responses().size() - 1)).isEqualTo(new Completed(members("l")));
     }
 
+    @Test
+    void replacesAllVotersOnlyWhenANewOneHasAppliedTheLog() {
+        ChangeRig rig = ChangeRig.leading(members("l"));
+        rig.orders(new SetMembers(List.of("a")));
+        rig.met(peer("a"));
+        rig.log.handOver(5, new HandOverStep.Replaying(List.of(peer("a"))), 0);
+
+        rig.acks("a");
+        rig.acks("a");
+        assertThat(rig.inForce()).isEqualTo(with(members("l"), List.of(), "a"));
+
+        rig.log.handOver(5, new HandOverStep.Replaying(List.of()), 0);
+        assertThat(rig.inForce().voters()).containsExactly(peer("a"));
+    }
+
     /** The Raft membership bug of 2015: a leader must commit in its own term before it appends a change. */
     @Test
     void changesNothingBeforeAnEntryOfItsOwnTermIsCommitted() {

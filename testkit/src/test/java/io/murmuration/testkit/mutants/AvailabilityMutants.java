@@ -47,6 +47,9 @@ final class AvailabilityMutants {
                 Mutant.of("overdue query stays with followers", SOURCE, "it waits for each one that is catching up")
                         .patch("core/client/Client.java", "queries.sendOverdueTo(leader, now);", "")
                         .caughtByUnitTest(CORE + "client.QueryTrackerTest#overdueQueryGoesToTheLeaderOnce"),
+                Mutant.of("all new voters still replay", SOURCE, "a shard's only replica moves too early")
+                        .patch("core/log/MembershipCoordinator.java", "&& !replaying.containsAll(target.voters())", "")
+                        .caughtByUnitTest(CORE + "log.LogChangeTest#replacesAllVotersOnlyWhenANewOneHasAppliedTheLog"),
                 Mutant.of("named target need not have replayed", SOURCE, "a shard's leadership moves too early")
                         .patch(COORDINATOR, "lag.caughtUp(named)", "named")
                         .caughtByUnitTest(CORE + "election.TransferCoordinatorTest#"
