@@ -133,7 +133,10 @@ final class JvmProcess {
         if (guard != null || !process.isAlive()) {
             throw new IllegalStateException(name + " cannot be paused: " + describe());
         }
-        String script = "kill -STOP $1 || exit 1; echo stopped; read -r word; [ \"$word\" = on ] || kill -KILL $1";
+        // Threads run on until one of them has taken the signal. Only Linux shows when all have stopped.
+        String script = "kill -STOP $1 || exit 1;"
+                + " while grep -qs '^State:.[RS]' /proc/$1/task/*/status; do sleep 0.01; done;"
+                + " echo stopped; read -r word; [ \"$word\" = on ] || kill -KILL $1";
         try {
             guard = new ProcessBuilder("sh", "-c", script, "sh", Long.toString(process.pid())).start();
             String said = guard.inputReader(StandardCharsets.UTF_8).readLine();

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The simulator runs an application's own machine of entities. */
 final class SimulatedEntitiesTest {
@@ -138,6 +139,7 @@ final class SimulatedEntitiesTest {
 
     @Test
     @Tag("extended")
+    @Timeout(300)
     void tablesAreTransferredAndFailOnFullAndCorruptDisks() {
         List<String> unseen = new ArrayList<>(List.of(
                 "Continued[has transferred or deleted rows]",

@@ -155,9 +155,10 @@ public abstract class EngineGroup implements Environment {
         if (at == SimNetwork.LOST) {
             return;
         }
+        // The messages that a cut has lost are repeated just after it.
         if (profile.steady != null
                 && receiver.hears(to)
-                && !engine.network().isCut(receiver.number(), node.number(), now())) {
+                && !engine.network().isCut(receiver.number(), node.number(), now() - profile.timeout)) {
             catchUp.sent(node, receiver, message.body());
         }
         String sender = senderName(node, from);

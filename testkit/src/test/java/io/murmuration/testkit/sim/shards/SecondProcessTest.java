@@ -65,7 +65,9 @@ final class SecondProcessTest {
 
     @Test
     void joinsThePlacementGroupOnceTheFirstStaysDown() {
-        assertThat(simulation.settings("").repairs()).as("the seed replaces lost disks automatically").isTrue();
+        assertThat(simulation.settings("").repairs())
+                .as("the seed replaces lost disks automatically")
+                .isTrue();
         first.crash(0);
 
         pass(100);
