@@ -5,6 +5,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.HeartbeatsDriver;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LostTime;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -26,7 +27,9 @@ final class SimHeartbeats implements HeartbeatsDriver.Host {
     SimHeartbeats(SimHost host) {
         this.host = host;
         this.first = host.nodes().get(0);
-        this.driver = new HeartbeatsDriver(new Peer(first.name(), first.random().uuid()), host.timeout(), this);
+        // As in production, the scheduler's tick is no delay. Here it is up to T/10.
+        LostTime lost = new LostTime(host.timeout() / 9);
+        this.driver = new HeartbeatsDriver(new Peer(first.name(), first.random().uuid()), host.timeout(), this, lost);
     }
 
     void receive(Object message) {
