@@ -92,6 +92,8 @@ class GroupDeletionIT {
         ALL.forEach(nodes::createGroup);
 
         assertThat(nodes.add("n3", 5)).isEqualTo(5);
+        // A command needs only a majority, but the feature level for the next deletion needs every member.
+        nodes.awaitHealthy("n1", "n2", "n3");
         assertThat(nodes.status("n3").groupId()).isNotEqualTo(id);
         nodes.stop("n1");
         nodes.start("n1");

@@ -74,6 +74,8 @@ final class TableStatusIT {
             assertThat(join(replica.query(new Account.Balance("a" + n)))).isEqualTo(1);
         }
 
+        // The scan after a start counts as cache hits and misses too.
+        await().atMost(LONG).until(() -> json("explain").required("scanning").isEmpty());
         JsonNode table = view().get("entities");
         assertThat(table.get("storage").asText()).isEqualTo("disk");
         assertThat(table.get("count").asLong()).isEqualTo(20);
@@ -134,8 +136,11 @@ final class TableStatusIT {
     }
 
     private JsonNode view() throws IOException {
-        return new ObjectMapper()
-                .readTree(get("/murmuration/groups/" + GROUP + "/view").body());
+        return json("groups/" + GROUP + "/view");
+    }
+
+    private JsonNode json(String path) throws IOException {
+        return new ObjectMapper().readTree(get("/murmuration/" + path).body());
     }
 
     private HttpResponse<String> get(String path) {

@@ -79,6 +79,8 @@ final class ClusterViewsTest {
         try (ConsoleNodes cluster = new ConsoleNodes(root, secured);
                 PortForwarder forwarder = cluster.forward()) {
             start(cluster);
+            // The other two can elect a leader while n3 is still bootstrapping.
+            assertThat(replicas.get(2).readIndexed(sum -> sum, LONG)).succeedsWithin(LONG);
             // Nobody has viewed the group yet.
             await().atMost(LONG).until(() -> knowsUrl(0, "n3") && knowsUrl(2, "-N_1") && knowsUrl(2, "n2"));
 

@@ -51,7 +51,9 @@ public final class MeteredNodes {
         Supplier<String> third =
                 Boolean.parseBoolean(ports[5]) ? MeteredEntitiesNode.start(registry)::scrape : () -> "";
         orders.ask("key", new Place("item"), TIMEOUT)
-                .thenCompose(placed -> orders.snapshot(TIMEOUT))
+                // A follower that has applied nothing yet would take no snapshot.
+                .thenCompose(placed -> orders.readIndexed(count -> count, TIMEOUT))
+                .thenCompose(applied -> orders.snapshot(TIMEOUT))
                 .toCompletableFuture()
                 .join();
 
