@@ -76,6 +76,8 @@ final class EntitiesIT {
         cluster.stop(2);
         start(2, "heap");
         deposit(replicas.get(1), 0, 100);
+        // A snapshot is local, and none is taken until the node has applied something new.
+        awaitAllEntities(replicas.get(2));
         join(replicas.get(2).admin().snapshot(LONG));
         await().atMost(LONG).until(() -> cluster.tableEntries(2, GROUP, "").isEmpty());
 
@@ -197,6 +199,7 @@ final class EntitiesIT {
 
     /** Restarts a node without its snapshots, and waits until it has another member's. */
     private void refill(int n, String storage) throws IOException {
+        awaitAllEntities(replicas.get(n));
         join(replicas.get(n).admin().snapshot(LONG));
         cluster.stop(n);
         for (Path snapshot : LocalCluster.entries(cluster.dataDirectory(n).resolve("snapshots"), ".snapshot")) {
