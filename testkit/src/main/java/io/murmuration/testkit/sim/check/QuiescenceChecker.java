@@ -71,6 +71,10 @@ public final class QuiescenceChecker {
     /** A replica has stopped. */
     void ended(SimNode node) {
         quiescent[node.number()] = null;
+        if (node.group().names().indexOf(node.name()) != node.number()) {
+            // A second process with a used name is no member, so no replica relies on it.
+            return;
+        }
         for (Quiescent replica : quiescent) {
             if (replica != null && replica.gone.isEmpty() && replica.relies.contains(node.name())) {
                 replica.gone = node.name();
