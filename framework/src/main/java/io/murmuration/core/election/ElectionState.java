@@ -26,6 +26,9 @@ final class ElectionState {
     final StallDetector stalls;
     /** Starts with each automatic leadership transfer, and outlasts the term. */
     final TransferCooldown cooldown = new TransferCooldown();
+    /** The commit index at which this node last gave way to a {@link SuccessorRule#bridge}. Outlasts the term. */
+    long bridgedAt = -1;
+
     /** The current configuration, as last reported by Log. */
     Members members = Members.NONE;
     /** Whether Log has reported the configuration since this Election started. */

@@ -115,6 +115,10 @@ final class StallDetector {
         return last;
     }
 
+    long commit() {
+        return commit;
+    }
+
     long applied() {
         return applied;
     }

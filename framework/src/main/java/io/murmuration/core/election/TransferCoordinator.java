@@ -37,7 +37,10 @@ final class TransferCoordinator {
     private boolean preferred;
     private boolean leaving;
     private boolean stuckReported;
-    private boolean greyReported;
+
+    /** The commit index at which it was last reported that nothing commits. */
+    private long greyAt = -1;
+
     private long until;
     private long tellAt;
     private long checkAt;
@@ -176,7 +179,7 @@ final class TransferCoordinator {
     private boolean transferWithoutCatchUp(Collection<VoterStatus> heard, long now) {
         boolean log = state.stalls.logHangs(now);
         boolean disk = state.stalls.diskHangs(now);
-        boolean grey = !greyReported && state.stalls.nothingCommits(now) && majorityAnswers(heard);
+        boolean grey = greyAt != state.stalls.commit() && state.stalls.nothingCommits(now) && majorityAnswers(heard);
         if (!log && !disk && !grey) {
             return false;
         }
@@ -185,7 +188,8 @@ final class TransferCoordinator {
         }
         Peer winner = SuccessorRule.winner(state.members, heard).orElse(null);
         if (grey && !log && !disk) {
-            greyReported = true;
+            greyAt = state.stalls.commit();
+            winner = winner == null ? bridge(heard) : winner;
             state.warn("Entries have waited for a majority for " + millis(StallDetector.GREY_TIMEOUTS)
                     + " ms although a majority answers heartbeats. Check the followers' disks and the connections"
                     + " that carry the log. " + whoTakesOver(winner));
@@ -199,6 +203,17 @@ final class TransferCoordinator {
         state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
         campaign(winner, now);
         return true;
+    }
+
+    /** Tried once per commit index: if the silent voters are down, new leaders would only restart a catch-up. */
+    private @Nullable Peer bridge(Collection<VoterStatus> heard) {
+        long commit = state.stalls.commit();
+        Optional<Peer> bridge = SuccessorRule.bridge(state.members, state.self, commit, heard);
+        if (bridge.isEmpty() || state.bridgedAt == commit) {
+            return null;
+        }
+        state.bridgedAt = commit;
+        return bridge.get();
     }
 
     /** Starts a regular transfer if the fold is stalled or a voter has a higher priority. */
@@ -227,10 +242,7 @@ final class TransferCoordinator {
     }
 
     private boolean majorityAnswers(Collection<VoterStatus> heard) {
-        return Quorum.reached(
-                state.members,
-                voter -> voter.equals(state.self)
-                        || heard.stream().anyMatch(status -> status.peer().equals(voter)));
+        return Quorum.reached(state.members, voter -> voter.equals(state.self) || SuccessorRule.has(heard, voter));
     }
 
     private static String whoTakesOver(@Nullable Peer successor) {

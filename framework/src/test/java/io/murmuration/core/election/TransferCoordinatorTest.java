@@ -292,7 +292,7 @@ final class TransferCoordinatorTest {
     }
 
     @Test
-    void leaderThatCommitsNothingReportsItAndResignsOncePerTerm() {
+    void leaderThatCommitsNothingReportsItAndResignsOncePerStall() {
         Beats grey = beats.pass(T.multipliedBy(40), healthProbes(END, 5, 9, 5), Says.well(N2, SHORT), N3_SHORT);
 
         List<Effect.Send> told = campaigns(grey);
@@ -310,6 +310,35 @@ final class TransferCoordinatorTest {
 
         assertThat(campaigns(beats)).isEmpty();
         assertThat(beats.only(Effect.Warn.class)).hasSize(1);
+    }
+
+    @Test
+    void leaderThatFoundNoSuccessorTriesAgainAtTheNextStall() {
+        beats.pass(T.multipliedBy(6), healthProbes(END, 4, 9, 4), N3_SHORT);
+        assertThat(campaigns(beats)).isEmpty();
+
+        beats.pass(T.multipliedBy(6), healthProbes(END, 5, 9, 5), Says.well(N2, SHORT), N3_SHORT);
+
+        assertThat(campaigns(beats)).isNotEmpty();
+    }
+
+    @Test
+    void leaderThatIsCutFromTwoVotersAndWaitsForAThirdGivesWayOnce() {
+        Rig five = Rig.of(Members.voting(List.of(N1, N2, N3, Rig.N4, Rig.N5)));
+
+        assertThat(leadWithoutCommits(five)).isNotEmpty().allMatch(TELL_N2::equals);
+
+        five.receivesAndSettles(N2, new Heartbeat(2, 1));
+        assertThat(leadWithoutCommits(five)).isEmpty();
+    }
+
+    /** Wins an election with n2 and n3, of which only n2 receives the entries, and returns the orders to campaign. */
+    private List<Effect.Send> leadWithoutCommits(Rig five) {
+        five.standsUntilCandidate();
+        five.receivesAndSettles(N3, new ElectionRpc.PreVoteReply(five.term(), five.term() + 1, true));
+        List.of(N2, N3).forEach(voter -> five.receives(voter, new VoteReply(five.term(), true)));
+        assertThat(five.role()).isEqualTo(Role.LEADER);
+        return campaigns(new Beats(five).pass(T.multipliedBy(20), healthProbes(five, END, 5, 9, 5), N2_WELL, N3_SHORT));
     }
 
     @Test

@@ -7,6 +7,8 @@ final class AvailabilityMutants {
     private static final String SOURCE = "availability";
     private static final String COORDINATOR = "core/election/TransferCoordinator.java";
     private static final String CORE = "io.murmuration.core.";
+    private static final String GIVES_WAY =
+            CORE + "election.TransferCoordinatorTest#leaderThatIsCutFromTwoVotersAndWaitsForAThirdGivesWayOnce";
 
     private AvailabilityMutants() {}
 
@@ -23,6 +25,12 @@ final class AvailabilityMutants {
                                 "progress.probeFrom(progress.match() + 1);")
                         .withFaults("LASTING_FAULTS")
                         .caughtBy("CATCH_UP_WASTE"),
+                Mutant.of("cut leader never gives way", SOURCE, "it waits for a slow voter, beside a healthy majority")
+                        .patch(COORDINATOR, "winner = winner == null ? bridge(heard) : winner;", "")
+                        .caughtByUnitTest(GIVES_WAY),
+                Mutant.of("leaders give way in turns", SOURCE, "with two voters down, a catch-up restarts for ever")
+                        .patch(COORDINATOR, "state.bridgedAt = commit;", "")
+                        .caughtByUnitTest(GIVES_WAY),
                 Mutant.of("walks back to the base", SOURCE, "a short log costs one round trip for each retained entry")
                         .patch(
                                 "core/log/ConflictHint.java",
