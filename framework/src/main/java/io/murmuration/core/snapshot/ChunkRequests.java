@@ -141,6 +141,15 @@ final class ChunkRequests {
         }
     }
 
+    /** The holder no longer has the snapshot, so the requested chunks will never take their room on the link. */
+    void gone() {
+        requests.values().forEach(request -> link.passed(request.position));
+        if (oldestProbe != null) {
+            link.passed(oldestProbe.position());
+        }
+        link.leave(this);
+    }
+
     /** Records the arrival of a chunk, and returns whether it was requested. */
     boolean arrived(long offset, long now) {
         Request request = requests.get(offset);

@@ -109,6 +109,10 @@ final class SnapshotDownload {
         requests.probed(number, holderChunkBytes);
     }
 
+    void gone() {
+        requests.gone();
+    }
+
     /** Keeps a chunk of this snapshot for {@link #takeNext}, unless it is a duplicate or was not requested. */
     void offer(SnapshotChunk chunk, long now) {
         long ahead = chunk.offset() - received;

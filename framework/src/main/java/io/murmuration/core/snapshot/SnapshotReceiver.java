@@ -173,6 +173,7 @@ final class SnapshotReceiver {
                 || !from.equals(id.holder())) {
             return false;
         }
+        current.gone();
         download = null;
         return true;
     }

@@ -76,10 +76,14 @@ final class SnapshotSender {
         if (waiting.containsKey(from) || waiting.size() < WAITING_MAX) {
             waiting.put(from, message);
         }
-        long heldTill = heldTill();
-        if (loading == null && (heldTill == Deadline.NEVER || Deadline.due(heldTill, now))) {
+        if (mayLoad(now)) {
             next(newest);
         }
+    }
+
+    private boolean mayLoad(long now) {
+        long heldTill = heldTill();
+        return loading == null && (heldTill == Deadline.NEVER || Deadline.due(heldTill, now));
     }
 
     /** Answers a {@link DownloadProbe} after the chunks that were requested before it, and keeps serving its sender. */
@@ -94,6 +98,10 @@ final class SnapshotSender {
         } else if (isGone(id, newest)) {
             out.emit(new Effect.Send(from.node(), new SnapshotGone(id)));
             return;
+        } else if (waiting.isEmpty() && mayLoad(now)) {
+            // Otherwise a newer snapshot could replace this one each time that the download waits for its link.
+            next(newest);
+            load(id);
         }
         out.emit(new Effect.Pulled(from, id.index()));
         SnapshotPull unanswered = waiting.get(from);
@@ -227,9 +235,13 @@ final class SnapshotSender {
             return true;
         });
         if (newest != null && !waiting.isEmpty()) {
-            loading = newest.id();
-            out.emit(new Effect.Load(newest.id()));
+            load(newest.id());
         }
+    }
+
+    private void load(SnapshotId id) {
+        loading = id;
+        out.emit(new Effect.Load(id));
     }
 
     private void send(Peer to, SnapshotPull message, long now) {

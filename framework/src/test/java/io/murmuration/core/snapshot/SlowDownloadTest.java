@@ -145,6 +145,41 @@ final class SlowDownloadTest {
     }
 
     @Test
+    void downloadsOfSnapshotsThatAreGoneLeaveTheLinkFree() {
+        for (int failed = 0; failed < 5; failed++) {
+            replaceSnapshot(new Pair(4_000));
+            runFor(10 * MILLI);
+        }
+
+        long start = link.now;
+        download(1, 4_000);
+
+        assertThat(link.now - start).isLessThan(T.toNanos() / 10);
+    }
+
+    @Test
+    void aSnapshotIsServedFromTheFirstProbeOn() {
+        link = new SlowLink(1_000_000, 100);
+        Pair pair = new Pair(20_000);
+        runFor(75 * MILLI);
+
+        replaceSnapshot(pair);
+        runFor(2 * T.toNanos());
+
+        assertThat(pair.done).isTrue();
+    }
+
+    private void runFor(long nanos) {
+        long end = link.now + nanos;
+        link.runUntil(() -> link.now >= end);
+    }
+
+    private static void replaceSnapshot(Pair pair) {
+        pair.holder.encoded(new EntryId(10, 1), pair.bytes, pair.bytes.checksum());
+        pair.holder.saved(10);
+    }
+
+    @Test
     void anOlderHolderIsAskedOnceForEachWholeChunk() {
         link.bytesPerSecond = 50_000;
         oldHolder = true;
