@@ -139,7 +139,7 @@ final class TransferCoordinator {
         Optional<Peer> chosen = to == null ? best(heard) : SuccessorRule.furthest(lag.caughtUp(named));
         if (chosen.isPresent()) {
             choose(chosen.get(), now);
-        } else if (now - earlyUntil < 0) {
+        } else if (now - earlyUntil < state.allowance) {
             early = request;
         } else {
             answer(refusal(to, named));

@@ -150,6 +150,16 @@ final class TransferCoordinatorTest {
     }
 
     @Test
+    void starvedNewLeaderWaitsLongerForTheTargetsFirstReply() {
+        rig.election.extendTimeouts(T.toNanos());
+        step(new Wanted("n2"));
+
+        beats.pass(T, well(), N3_SHORT).pass(T, well(), new Says(N2, END, 9, true, 0), N3_SHORT);
+
+        assertThat(beats.only(Effect.HandOver.class)).containsExactly(says(new Chosen(N2)));
+    }
+
+    @Test
     void newLearnerCountsAsReplayingUntilItReportsItsAppliedIndex() {
         beats.pass(T.multipliedBy(3), well(), N2_WELL);
         rig.members = new Members(THREE.voters(), List.of(), List.of(Rig.N4));
