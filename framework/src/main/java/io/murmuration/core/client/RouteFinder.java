@@ -30,6 +30,9 @@ public final class RouteFinder {
     /** How long an unused path is kept and checked, in T. */
     private static final int IDLE_MAX = 120;
 
+    /** A direct link that fails again within this many T is slow or unsteady, although probes pass while it is idle. */
+    private static final int RELAPSE_WITHIN = 20;
+
     private final Client client;
     private final Relay.Port port;
     private final String node;
@@ -42,6 +45,14 @@ public final class RouteFinder {
     private boolean used;
     private long usedAt;
     private boolean timedOut;
+
+    /** When requests last returned from a relay to the direct link. */
+    private long directAt = Deadline.NEVER;
+
+    /** For how long after {@link #relayedAt} a working relay is preferred. It doubles with each relapse. */
+    private long holdNanos;
+
+    private long relayedAt;
 
     private boolean probing;
     private long probedAt;
@@ -138,14 +149,30 @@ public final class RouteFinder {
             connected.addAll(probe.relays());
         }
         List<Effect> out = new ArrayList<>();
-        if (isBest(probe)) {
+        if (isBest(probe, now)) {
             best = probe;
-            if (probe.relays().isEmpty()) {
-                drop("the leader answers directly", now, out);
-                out.addAll(client.leaderAnswers(probe.last(), now));
+            if (probe.relays().isEmpty() && !holdsRoute(now)) {
+                goDirect(probe.last(), now, out);
             }
         }
         return out;
+    }
+
+    private void goDirect(String leader, long now, List<Effect> out) {
+        directAt = route == null ? directAt : now;
+        drop("the leader answers directly", now, out);
+        out.addAll(client.leaderAnswers(leader, now));
+    }
+
+    private boolean holdsRoute(long now) {
+        return route != null && now - relayedAt < holdNanos;
+    }
+
+    private void startRelaying(long now) {
+        long within = RELAPSE_WITHIN * tNanos;
+        boolean relapse = directAt != Deadline.NEVER && now - directAt < within;
+        holdNanos = relapse ? Math.min(IDLE_MAX * tNanos, Math.max(within, 2 * holdNanos)) : 0;
+        relayedAt = now;
     }
 
     private boolean isOutdated(RouteProbe probe) {
@@ -155,9 +182,12 @@ public final class RouteFinder {
     }
 
     /** Of equal paths it keeps the one in use, because a change resends all pending requests. */
-    private boolean isBest(RouteProbe probe) {
+    private boolean isBest(RouteProbe probe, long now) {
         if (best == null || probe.term() != best.term()) {
             return best == null || probe.term() > best.term();
+        }
+        if (holdsRoute(now) && isInUse(probe) != isInUse(best)) {
+            return isInUse(probe);
         }
         int longer = probe.path().size() - best.path().size();
         return longer < 0 || (longer == 0 && isInUse(probe));
@@ -183,6 +213,9 @@ public final class RouteFinder {
         }
         relaysMax = Math.max(1, found.relays().size());
         if (!found.relays().isEmpty()) {
+            if (route == null) {
+                startRelaying(now);
+            }
             if (!isInUse(found)) {
                 out.add(new Effect.Report(
                         "relays requests (the leader does not answer directly; check the network"
@@ -192,6 +225,8 @@ public final class RouteFinder {
             }
             route = found;
             out.addAll(client.leaderAnswers(found.last(), now));
+        } else if (route != null) {
+            goDirect(found.last(), now, out);
         }
         out.addAll(client.onlyReaches(found.last(), members, now));
         return true;

@@ -26,6 +26,10 @@ final class SendWindow {
 
     private final Crowd crowd;
     private boolean awaitsTurn;
+
+    /** Whether a message has timed out since the last reply. Its bytes may still wait on a slow link. */
+    private boolean timedOut;
+
     private int count;
     private long bytes;
     /** The latest message that got a reply, or 0, and the time of that reply. */
@@ -74,7 +78,7 @@ final class SendWindow {
 
     /** Whether commands of this size fit into the window. */
     boolean hasRoomFor(long size) {
-        return isEmpty() || bytes + size <= BYTES_MAX;
+        return isEmpty() || bytes + size <= (timedOut ? CommandTracker.BATCH_BYTES_MAX : BYTES_MAX);
     }
 
     /**
@@ -107,6 +111,7 @@ final class SendWindow {
 
     /** Records the latency of a command's outcome. Call before {@link #release(PendingCommand)}. */
     void answered(PendingCommand command, long now) {
+        timedOut = false;
         // Outcomes that arrive in one message count as one sample.
         if (asked && now != answeredAt && command.firstSentAt - askedSince >= 0) {
             tookBefore = took;
@@ -160,6 +165,7 @@ final class SendWindow {
                 first.retryAt = turn;
                 first.retry = retries.set(turn, first.number, first);
             } else {
+                timedOut = true;
                 overdue.addAll(release(first));
             }
         }

@@ -89,6 +89,37 @@ final class RelayedRequestsTest {
         assertThat(network.sent).noneMatch(it -> it.body() instanceof Relayed || RouteProbe.in(it.body()) != null);
     }
 
+    /** Returns a node whose direct link has failed twice, and passes probes again. */
+    private Node afterARelapse() {
+        Node node = cutOff("n2");
+        network.cut.clear();
+        network.run(3 * T);
+        network.cutBothWays("n1", "n2");
+        assertThat(node.asks(2 * T)).isTrue();
+        network.cut.clear();
+        return node;
+    }
+
+    @Test
+    void aRelayIsKeptForAWhileIfTheDirectLinkSoonFailsAgain() {
+        Node node = afterARelapse();
+
+        network.run(15 * T);
+        assertThat(node.core.forwardsQueries()).isTrue();
+
+        network.run(10 * T);
+        assertThat(node.core.forwardsQueries()).isFalse();
+    }
+
+    @Test
+    void aKeptRelayIsGivenUpWhenItFails() {
+        Node node = afterARelapse();
+
+        List.of("n3", "n4", "n5").forEach(relay -> network.cutBothWays("n2", relay));
+
+        assertThat(node.asks(3 * T)).isTrue();
+    }
+
     @Test
     void anIdleClientStopsProbing() {
         cutOff("c");

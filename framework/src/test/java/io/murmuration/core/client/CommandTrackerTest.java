@@ -108,6 +108,24 @@ class CommandTrackerTest {
     }
 
     @Test
+    void resendsOneMessageAfterATimeoutAndTheRestAfterAReply() {
+        Driver driver = Driver.inSession();
+        for (int i = 0; i < 10; i++) {
+            driver.askWithoutFlush(commandOf(100_000), LONG);
+        }
+        driver.did(driver.client.flush(driver.now));
+        assertThat(driver.allSent(Propose.class)).hasSize(10);
+
+        driver.now = driver.client.wakeAt();
+        driver.did(driver.client.wake(driver.now));
+
+        List<Propose> again = driver.allSent(Propose.class);
+        assertThat(again).hasSize(1);
+        driver.outcome("n2", again.get(0), 2);
+        assertThat(driver.allSent(Propose.class)).hasSize(9);
+    }
+
+    @Test
     void holdsBackCommandsBeyondTheWindowOfTheLowestUnanswered() {
         Driver driver = Driver.inSession();
         for (int i = 0; i < 3 * CommandTracker.WINDOW; i++) {
