@@ -7,6 +7,7 @@ final class AvailabilityMutants {
     private static final String SOURCE = "availability";
     private static final String COORDINATOR = "core/election/TransferCoordinator.java";
     private static final String CORE = "io.murmuration.core.";
+    private static final String DOWNLOADS = CORE + "snapshot.SlowDownloadTest#";
     private static final String GIVES_WAY =
             CORE + "election.TransferCoordinatorTest#leaderThatIsCutFromTwoVotersAndWaitsForAThirdGivesWayOnce";
 
@@ -31,6 +32,16 @@ final class AvailabilityMutants {
                 Mutant.of("leaders give way in turns", SOURCE, "with two voters down, a catch-up restarts for ever")
                         .patch(COORDINATOR, "state.bridgedAt = commit;", "")
                         .caughtByUnitTest(GIVES_WAY),
+                Mutant.of("retries flood their link", SOURCE, "each timeout queues a whole window of commands again")
+                        .patch("core/client/SendWindow.java", "timedOut = true;", "")
+                        .caughtByUnitTest(
+                                CORE + "client.CommandTrackerTest#resendsOneMessageAfterATimeoutAndTheRestAfterAReply"),
+                Mutant.of("failed download keeps its room", SOURCE, "the next one waits until its snapshot is gone too")
+                        .patch("core/snapshot/SnapshotReceiver.java", "current.gone();", "")
+                        .caughtByUnitTest(DOWNLOADS + "downloadsOfSnapshotsThatAreGoneLeaveTheLinkFree"),
+                Mutant.of("probe holds no snapshot", SOURCE, "frequent snapshots keep a download from starting")
+                        .patch("core/snapshot/SnapshotSender.java", "waiting.isEmpty() && mayLoad(now)", "false")
+                        .caughtByUnitTest(DOWNLOADS + "aSnapshotIsServedFromTheFirstProbeOn"),
                 Mutant.of("walks back to the base", SOURCE, "a short log costs one round trip for each retained entry")
                         .patch(
                                 "core/log/ConflictHint.java",

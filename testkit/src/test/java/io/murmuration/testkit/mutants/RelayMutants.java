@@ -22,6 +22,9 @@ final class RelayMutants {
                 Mutant.of("queries ignore the probes", "relaying", "a query waits for each unreachable member in turn")
                         .patch(FINDER, "out.addAll(client.onlyReaches(found.last(), members, now));", "")
                         .caughtByUnitTest(ANY_LINKS),
+                Mutant.of("route flaps", "relaying", "requests keep returning to a link that is too slow for them")
+                        .patch(FINDER, "directAt = route == null ? directAt : now;", "")
+                        .caughtByUnitTest(REQUESTS + "aRelayIsKeptForAWhileIfTheDirectLinkSoonFailsAgain"),
                 Mutant.of("one copy on two paths", "relaying", "a command that was refused takes effect")
                         .patch(FINDER, "request)); return true;", "request)); return false;")
                         .caughtByUnitTest(REQUESTS + "onlyTheFirstRequestIsDelayedAndEachCopyTakesOnePath"),

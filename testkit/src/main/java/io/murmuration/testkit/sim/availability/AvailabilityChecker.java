@@ -31,6 +31,9 @@ public final class AvailabilityChecker {
 
     private static final int PLANNED_TIMEOUTS = 2;
 
+    /** A refusal after this part of the timeout is the timeout under another name. */
+    private static final double EARLY = 0.99;
+
     private final SimEngine engine;
     private final Deployment deployment;
     private final boolean planned;
@@ -50,15 +53,19 @@ public final class AvailabilityChecker {
         this.planned = engine.profile().has(Fault.PLANNED_WORK);
     }
 
-    /** Checks a call on the node of this replica. {@code failure} is null if the call succeeded. */
-    public void ended(SimNode node, Object call, long calledAt, long timeoutNanos, @Nullable Throwable failure) {
-        if (engine.isCalm() || calledAt < coveredSince.getOrDefault(node, Long.MAX_VALUE) || isRefusal(failure)) {
+    /** Checks a call that needs the groups of these replicas, on their node. {@code failure} is null on success. */
+    public void ended(
+            List<SimNode> replicas, Object call, long calledAt, long timeoutNanos, @Nullable Throwable failure) {
+        if (engine.isCalm()
+                || replicas.stream().anyMatch(each -> calledAt < coveredSince.getOrDefault(each, Long.MAX_VALUE))) {
             return;
         }
+        SimNode node = replicas.get(0);
         long timeout = node.group().electionTimeout().toNanos();
         long limit = (planned ? PLANNED_TIMEOUTS : FAULT_TIMEOUTS) * timeout;
         long took = engine.now() - calledAt;
-        if (took > limit || (failure != null && timeoutNanos >= limit)) {
+        boolean answered = failure == null || (isRefusal(failure) && took < timeoutNanos * EARLY);
+        if (took > limit || (!answered && timeoutNanos >= limit)) {
             throw (planned ? Invariant.NO_PLANNED_OUTAGE : Invariant.AVAILABLE)
                     .violatedBy(String.format(
                             Locale.ROOT,
@@ -106,6 +113,11 @@ public final class AvailabilityChecker {
 
     void started(int host) {
         stopping.clear(host);
+    }
+
+    boolean allGroupsTolerateALoss() {
+        return deployment.groups().stream()
+                .allMatch(group -> members(group).voters().size() >= 3);
     }
 
     boolean isReady(int host) {

@@ -38,7 +38,11 @@ final class LastingFaults extends SteadyRun {
                 .toList();
         if (!dead.isEmpty() && random.nextBoolean()) {
             int host = random.pick(dead);
-            others(host).forEach(other -> damageLink(Kind.SLOW_LINK, host, other));
+            // Over a healthy link, its callers must be served while it catches up.
+            int spared = random.nextBoolean() ? random.pick(others(host)) : host;
+            others(host).stream()
+                    .filter(other -> other != spared)
+                    .forEach(other -> damageLink(Kind.SLOW_LINK, host, other));
             start(host);
         } else {
             inject(random.pick(List.of(Kind.values())), victim());

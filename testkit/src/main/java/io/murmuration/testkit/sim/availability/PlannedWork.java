@@ -7,6 +7,7 @@ import io.murmuration.actor.status.StopRule;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.FaultProfile;
+import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +73,11 @@ final class PlannedWork extends SteadyRun {
     /** Returns false if the node may not stop, as in a group of two. */
     private boolean restart(int host, int downTimeoutsMax) {
         for (int tries = 1; !isOkToStop(node(host).name()); tries++) {
-            if (tries == TRIES_MAX) {
+            if (tries >= TRIES_MAX && !checker.allGroupsTolerateALoss()) {
                 return false;
+            } else if (tries == 10 * TRIES_MAX) {
+                throw Invariant.LIVENESS.violatedBy(
+                        "ok-to-stop never allows " + node(host).name() + " to stop.");
             }
             engine.runFor(random.nextLong(timeout));
         }

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.check;
 
+import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.SnapshotRpc;
@@ -23,8 +24,11 @@ public final class CatchUpChecker {
 
     private final Map<Route, Transfer> transfers = new LinkedHashMap<>();
 
-    /** A new leader or a restart of the receiver begins another transfer. Snapshots have term 0. */
-    private record Route(SimNode from, SimNode to, long instance, long term) {}
+    /**
+     * A new leader or a restart of the receiver begins another transfer. Snapshots have term 0. Committed entries are
+     * also counted apart, so that ordinary replication does not hide their waste.
+     */
+    private record Route(SimNode from, SimNode to, long instance, long term, boolean committed) {}
 
     private static final class Transfer {
         final Set<Object> parts = new HashSet<>();
@@ -34,21 +38,24 @@ public final class CatchUpChecker {
 
     /** A message is on its way to a running replica that can reply. */
     public void sent(SimNode from, SimNode to, Rpc message) {
+        long instance = to.instanceOf(ActorKind.LOG);
         if (message instanceof LogRpc.AppendEntries append) {
-            append.entries().forEach(entry -> count(from, to, append.term(), entry.id(), entry.size()));
+            for (Entry entry : append.entries()) {
+                count(new Route(from, to, instance, append.term(), false), entry.id(), entry.size());
+                if (entry.id().index() <= append.commit()) {
+                    count(new Route(from, to, instance, append.term(), true), entry.id(), entry.size());
+                }
+            }
         } else if (message instanceof SnapshotRpc.SnapshotChunk chunk) {
             count(
-                    from,
-                    to,
-                    0,
+                    new Route(from, to, instance, 0, true),
                     List.of(chunk.id(), chunk.offset()),
                     chunk.bytes().size());
         }
     }
 
-    private void count(SimNode from, SimNode to, long term, Object part, long bytes) {
-        Transfer transfer = transfers.computeIfAbsent(
-                new Route(from, to, to.instanceOf(ActorKind.LOG), term), first -> new Transfer());
+    private void count(Route route, Object part, long bytes) {
+        Transfer transfer = transfers.computeIfAbsent(route, first -> new Transfer());
         transfer.missingBytes += transfer.parts.add(part) ? bytes : 0;
         transfer.sentBytes += bytes;
     }

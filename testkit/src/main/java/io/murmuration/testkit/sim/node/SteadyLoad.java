@@ -50,7 +50,7 @@ public record SteadyLoad(
             variants.remove(Fault.UPGRADE);
         }
         long pace = timeout / random.between(8, 30);
-        int weight = random.nextInt(4_000, 40_000);
+        int weight = random.nextInt(4_000, random.chance(0.15) ? 120_000 : 40_000);
         return new SteadyLoad(
                 kind,
                 variants,

@@ -196,7 +196,7 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
         SteadyRun steady = simulation.steady();
         if (steady != null && !exempts(node(call.node), call.command == null)) {
             Throwable failure = call.status == SimCall.Status.OK ? null : call.failure;
-            steady.checker().ended(node(call.node), call, call.calledAt, call.timeoutNanos, failure);
+            steady.checker().ended(List.of(node(call.node)), call, call.calledAt, call.timeoutNanos, failure);
         }
     }
 

@@ -10,6 +10,7 @@ import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.SteadyLoad;
 import io.murmuration.testkit.sim.shards.TracedService.Answer;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Simulates callers that each make one call at a time, on the service of any node. Not thread-safe. */
@@ -197,9 +199,16 @@ final class ServiceClients {
     private Duration timeout(Request request) {
         long usual = CALL_TIMEOUTS * run.electionTimeout().toNanos();
         SteadyRun steady = simulation.steady();
-        boolean exempt = steady != null && steady.checker().exempts(request.process.node(request.shard));
+        boolean exempt = steady != null && replicasFor(request).stream().anyMatch(steady.checker()::exempts);
         request.timeoutNanos = random.chance(exempt ? 1 : 0.1) ? random.around(usual / 50) + 1 : usual;
         return Duration.ofNanos(request.timeoutNanos);
+    }
+
+    private List<SimNode> replicasFor(Request request) {
+        return IntStream.range(0, run.service().shards())
+                .filter(shard -> shard == request.shard || request.shard == ALL_SHARDS)
+                .mapToObj(request.process::node)
+                .toList();
     }
 
     private Request request(int caller, SimProcess process, int shard) {
@@ -234,9 +243,8 @@ final class ServiceClients {
         request.endedAt = engine.now();
         request.answer = answer;
         SteadyRun steady = simulation.steady();
-        if (steady != null && request.shard != ALL_SHARDS) {
-            steady.checker()
-                    .ended(request.process.node(request.shard), request, request.calledAt, request.timeoutNanos, cause);
+        if (steady != null) {
+            steady.checker().ended(replicasFor(request), request, request.calledAt, request.timeoutNanos, cause);
         }
         if (answer != null) {
             request.reason = answer.reason();
