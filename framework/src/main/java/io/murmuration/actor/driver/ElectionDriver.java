@@ -58,12 +58,6 @@ public final class ElectionDriver implements Effect.Port {
     /** Whether heartbeats may be batched with those of other groups. Those that a read waits for are not. */
     private boolean batching;
 
-    /** A driver that knows only of the delays of its own timer. */
-    public ElectionDriver(
-            ReplicaId replica, Election core, Duration electionTimeout, ReplicaHost host, FailureDetector detector) {
-        this(replica, core, electionTimeout, host, detector, new LostTime());
-    }
-
     /** The timer may fire less than an election timeout early, so a quiescent group is not woken between two rounds. */
     public ElectionDriver(
             ReplicaId replica,

@@ -56,11 +56,6 @@ public final class HeartbeatsDriver {
     /** Whether this process was paused before the last tick, so that messages may still be on their way to it. */
     private boolean paused;
 
-    /** A driver that knows only of the delays of its own ticks. */
-    public HeartbeatsDriver(Peer self, long electionTimeoutNanos, Host host) {
-        this(self, electionTimeoutNanos, host, new LostTime());
-    }
-
     public HeartbeatsDriver(Peer self, long electionTimeoutNanos, Host host, LostTime lost) {
         this.lost = lost;
         this.timeout = electionTimeoutNanos;

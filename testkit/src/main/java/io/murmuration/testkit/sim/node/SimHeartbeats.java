@@ -5,7 +5,6 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.HeartbeatsDriver;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
-import io.murmuration.core.model.time.LostTime;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -27,9 +26,8 @@ final class SimHeartbeats implements HeartbeatsDriver.Host {
     SimHeartbeats(SimHost host) {
         this.host = host;
         this.first = host.nodes().get(0);
-        // As in production, the scheduler's tick is no delay. Here it is up to T/10.
-        LostTime lost = new LostTime(host.timeout() / 9);
-        this.driver = new HeartbeatsDriver(new Peer(first.name(), first.random().uuid()), host.timeout(), this, lost);
+        this.driver = new HeartbeatsDriver(
+                new Peer(first.name(), first.random().uuid()), host.timeout(), this, host.newLostTime());
     }
 
     void receive(Object message) {

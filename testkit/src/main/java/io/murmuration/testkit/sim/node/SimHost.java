@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.core.model.time.LinkWindows;
+import io.murmuration.core.model.time.LostTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -209,5 +210,10 @@ public final class SimHost {
     /** The replicas on this host, one per group. */
     public List<SimNode> nodes() {
         return nodes;
+    }
+
+    /** As in production, the scheduler's tick is no delay. Here it is up to T/10. */
+    LostTime newLostTime() {
+        return new LostTime(timeout() / 9);
     }
 }

@@ -100,7 +100,12 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         this.election = new Election(
                 replica.self(), environment.election(node, group.electionTimeout()), journal.ballot(), random);
         this.electionDriver = new ElectionDriver(
-                replica, election, group.electionTimeout(), new SimActor(node, ActorKind.ELECTION), this);
+                replica,
+                election,
+                group.electionTimeout(),
+                new SimActor(node, ActorKind.ELECTION),
+                this,
+                node.host().newLostTime());
         if (held != null) {
             firstMessages.put(ActorKind.LOG, new SnapshotsMessage.Compact(held));
         }
