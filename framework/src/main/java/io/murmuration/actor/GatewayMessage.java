@@ -161,6 +161,9 @@ public interface GatewayMessage {
     /** The nodes to which a Gateway without a replica sends requests: the members, as reported by one of them. */
     record AskThese(List<String> nodes) implements GatewayMessage {}
 
+    /** The voters that other nodes report to a replica without a leader, and that its own log lacks. */
+    record VotersReported(List<String> nodes) implements GatewayMessage {}
+
     /**
      * An admin request.
      *

@@ -154,6 +154,9 @@ public final class ClientDriver implements Effect.Port {
             return core.membersAre(m.members(), m.voter(), now);
         } else if (message instanceof GatewayMessage.AskThese m) {
             return core.onlyMembers(m.nodes(), now);
+        } else if (message instanceof GatewayMessage.VotersReported m) {
+            core.votersReported(m.nodes());
+            return List.of();
         } else if (message instanceof ElectionMessage.Gone m) {
             return core.gone(m.node(), now);
         } else if (message instanceof GatewayMessage.GroupIs m) {

@@ -19,6 +19,7 @@ import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.text.Remedy;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -148,6 +149,11 @@ final class PeerDriver implements PeerPort {
             wire = new Wire(wire.group(), new Peer(replica.self().node(), FoundingRpc.HALTED), rpc);
         }
         host.send(Endpoint.GROUP, node, wire);
+    }
+
+    @Override
+    public void votersReported(List<String> nodes) {
+        host.toGateway(new GatewayMessage.VotersReported(nodes));
     }
 
     @Override

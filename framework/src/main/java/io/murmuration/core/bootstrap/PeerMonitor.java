@@ -274,10 +274,14 @@ public final class PeerMonitor {
             // that is being added replays old configurations, in which the sender may still vote.
             port.halt(forked.fork());
         } else if (rpc instanceof FoundingRpc.GroupExists known && !hasLeader) {
+            int before = hints.size();
             known.members().votingNodes().stream()
                     .filter(node ->
                             hints.size() < HINTS_MAX && members.named(node).isEmpty() && hints.add(node))
                     .forEach(this::probe);
+            if (hints.size() > before) {
+                port.votersReported(List.copyOf(hints));
+            }
         } else if (!members.contains(from)
                 && (rpc instanceof FoundingRpc.BootstrapProbe || rpc instanceof FoundingRpc.Forked)) {
             port.describe(from);

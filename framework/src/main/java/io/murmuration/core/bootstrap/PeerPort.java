@@ -4,12 +4,16 @@ import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
+import java.util.List;
 
 /** Performs the effects of a {@link PeerMonitor} or a {@link HaltedReplica}. */
 public interface PeerPort {
 
     /** Sends to another node's GroupActor. */
     void send(String node, FoundingRpc rpc);
+
+    /** Tells this node's Gateway of voters that the log lacks, which can relay its requests. */
+    default void votersReported(List<String> nodes) {}
 
     /** Asks a node whether it holds this group's tombstone. */
     void askIfDeleted(String node);

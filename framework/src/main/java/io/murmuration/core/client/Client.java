@@ -6,6 +6,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -36,6 +37,7 @@ public final class Client {
 
     private List<String> nodes;
 
+    private List<String> reported = List.of();
     private boolean joined;
     private boolean voter = true;
     private boolean flushing;
@@ -181,6 +183,7 @@ public final class Client {
      */
     public List<Effect> gone(String node, long now) {
         if (node.equals(search.node())) {
+            search.doubt();
             search.silent();
         }
         // A firewall that rejects connections looks like an ended process.
@@ -366,6 +369,16 @@ public final class Client {
         return ClientView.of(commands.open(), search, settings.bytesMax(), now);
     }
 
+    /**
+     * Other nodes name these voters, which this replica's log lacks. They may be its only way to the leader.
+     *
+     * @param voters their names, which replace the earlier ones
+     * @since 0.4.0
+     */
+    public void votersReported(List<String> voters) {
+        reported = List.copyOf(voters);
+    }
+
     // ---- for RouteFinder and Relay
 
     ClientSettings settings() {
@@ -382,7 +395,8 @@ public final class Client {
 
     /** The other members, including a leader that this node's configuration lacks. */
     List<String> peers() {
-        return Stream.concat(nodes.stream(), Stream.of(search.node(), search.elected()))
+        return Stream.of(nodes, reported, Arrays.asList(search.node(), search.elected()))
+                .flatMap(List::stream)
                 .filter(name -> name != null && !name.equals(settings.node()))
                 .distinct()
                 .toList();

@@ -40,6 +40,9 @@ final class LeaderSearch {
     /** The leader that is reached through other members, or null. Probes notice its failure, so timeouts need not. */
     private @Nullable String relayed;
 
+    /** The node that has answered the latest round of probes as the leader, or null. Its requests were only lost. */
+    private @Nullable String probed;
+
     LeaderSearch(ClientSettings settings) {
         members = settings.members();
         pauseNanos = settings.tNanos() / 10;
@@ -85,9 +88,15 @@ final class LeaderSearch {
 
     /** Records that a node has answered a probe as the leader. */
     void found(String leader) {
+        probed = leader;
         if (!known || !leader.equals(node)) {
             turnTo(leader, true);
         }
+    }
+
+    /** The last answer to a probe no longer shows that its sender runs. */
+    void doubt() {
+        probed = null;
     }
 
     /** A counter that changes whenever all pending requests must be resent. */
@@ -186,7 +195,7 @@ final class LeaderSearch {
 
     /** Handles a timeout of the target. */
     void silent() {
-        if (!node.equals(elected) && !node.equals(relayed)) {
+        if (!node.equals(elected) && !node.equals(relayed) && !node.equals(probed)) {
             silent = node;
             rotate();
         }

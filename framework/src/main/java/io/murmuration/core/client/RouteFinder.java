@@ -131,6 +131,7 @@ public final class RouteFinder {
     }
 
     private void startRound(long now) {
+        client.search().doubt();
         probing = true;
         probedAt = now;
         timedOut = false;

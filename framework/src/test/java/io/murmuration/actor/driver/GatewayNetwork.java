@@ -101,7 +101,7 @@ final class GatewayNetwork {
         next.action().run();
     }
 
-    private void at(long time, Runnable action) {
+    void at(long time, Runnable action) {
         events.add(new Event(time, ++numbers, action));
     }
 

@@ -4,6 +4,7 @@ import static io.murmuration.actor.driver.GatewayNetwork.MEMBERS;
 import static io.murmuration.actor.driver.GatewayNetwork.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.driver.GatewayNetwork.Node;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Relayed;
@@ -118,6 +119,30 @@ final class RelayedRequestsTest {
         List.of("n3", "n4", "n5").forEach(relay -> network.cutBothWays("n2", relay));
 
         assertThat(node.asks(3 * T)).isTrue();
+    }
+
+    @Test
+    void aMemberThatReachesOnlyAVoterThatItsLogLacksRelaysThroughIt() {
+        Node node = network.node("n2");
+        node.driver.perform(node.core.members(List.of("n1", "n2", "n3"), 0));
+        network.cutBothWays("n2", "n1", "n3");
+        network.elect("n1");
+        assertThat(node.asks(3 * T)).isFalse();
+
+        node.driver.receive(new GatewayMessage.VotersReported(List.of("n4")));
+
+        assertThat(node.asks(3 * T) && node.queries(T)).isTrue();
+    }
+
+    @Test
+    void aLostRequestIsResentToALeaderThatAnswersProbes() {
+        network.elect("n1");
+        Node client = network.node("c");
+        assertThat(client.asks(T)).isTrue();
+        network.cutBothWays("c", "n1");
+        network.at(client.nanos() + T / 2, network.cut::clear);
+
+        assertThat(client.asks(16 * T / 10)).isTrue();
     }
 
     @Test

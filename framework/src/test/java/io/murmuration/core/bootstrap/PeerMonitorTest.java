@@ -35,11 +35,17 @@ class PeerMonitorTest {
     private static final Halt.Fork FORK = new Halt.Fork(4, "Evidence.");
 
     private final List<Object> effects = new ArrayList<>();
+    private List<String> reported = List.of();
     private PeerNotices notices = PeerNotices.NONE;
     private final PeerPort port = new PeerPort() {
         @Override
         public void send(String node, FoundingRpc rpc) {
             effects.add(node + " " + rpc.getClass().getSimpleName());
+        }
+
+        @Override
+        public void votersReported(List<String> nodes) {
+            reported = nodes;
         }
 
         @Override
@@ -121,6 +127,16 @@ class PeerMonitorTest {
         monitor.tick(cluster, now);
 
         assertThat(effects).contains("new BootstrapProbe");
+    }
+
+    @Test
+    void aReplicaWithoutALeaderTellsItsGatewayOfNewVoters() {
+        Members former = members("n1", "n2", "n3");
+
+        monitor(former, former)
+                .on(peer("n4"), OWN, new FoundingRpc.GroupExists(OWN, members("n2", "n3", "n4"), former), 0);
+
+        assertThat(reported).containsExactly("n4");
     }
 
     private boolean halts(Members founded, Members current, Members original) {

@@ -25,6 +25,12 @@ final class RelayMutants {
                 Mutant.of("route flaps", "relaying", "requests keep returning to a link that is too slow for them")
                         .patch(FINDER, "directAt = route == null ? directAt : now;", "")
                         .caughtByUnitTest(REQUESTS + "aRelayIsKeptForAWhileIfTheDirectLinkSoonFailsAgain"),
+                Mutant.of("new voters relay nothing", "relaying", "a member that missed a change finds no path")
+                        .patch("core/client/Client.java", "reported = List.copyOf(voters);", "")
+                        .caughtByUnitTest(REQUESTS + "aMemberThatReachesOnlyAVoterThatItsLogLacksRelaysThroughIt"),
+                Mutant.of("probed leader counts as silent", "relaying", "a client avoids a leader that has restarted")
+                        .patch("core/client/LeaderSearch.java", "probed = leader;", "")
+                        .caughtByUnitTest(REQUESTS + "aLostRequestIsResentToALeaderThatAnswersProbes"),
                 Mutant.of("one copy on two paths", "relaying", "a command that was refused takes effect")
                         .patch(FINDER, "request)); return true;", "request)); return false;")
                         .caughtByUnitTest(REQUESTS + "onlyTheFirstRequestIsDelayedAndEachCopyTakesOnePath"),
