@@ -16,6 +16,7 @@ import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.core.model.time.LostTime;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -72,7 +73,8 @@ final class ThrottledGroup {
         Node(Peer self) {
             this.self = self;
             core = new Election(self, ElectionSettings.of(Rig.T), Ballot.NONE, random.split());
-            driver = new ElectionDriver(new ReplicaId("g", Rig.GATEWAY_ID, self), core, Rig.T, this, this);
+            driver = new ElectionDriver(
+                    new ReplicaId("g", Rig.GATEWAY_ID, self), core, Rig.T, this, this, new LostTime());
         }
 
         private void step() {
