@@ -21,6 +21,7 @@ final class LeaderSearch {
     /** Hints extend the list of nodes up to this size. A longer list of members is never truncated. */
     static final int NODES_MAX = 32;
 
+    private final String self;
     private List<String> members;
     private final long pauseNanos;
     private final Set<String> asked = new LinkedHashSet<>();
@@ -40,10 +41,13 @@ final class LeaderSearch {
     /** The leader that is reached through other members, or null. Probes notice its failure, so timeouts need not. */
     private @Nullable String relayed;
 
-    /** The node that has answered the latest round of probes as the leader, or null. Its requests were only lost. */
-    private @Nullable String probed;
+    /**
+     * Whether the target has answered the latest round of probes as the leader, so that its requests were only lost.
+     */
+    private boolean probed;
 
     LeaderSearch(ClientSettings settings) {
+        self = settings.node();
         members = settings.members();
         pauseNanos = settings.tNanos() / 10;
         position = Math.max(0, members.indexOf(settings.node()));
@@ -88,15 +92,15 @@ final class LeaderSearch {
 
     /** Records that a node has answered a probe as the leader. */
     void found(String leader) {
-        probed = leader;
         if (!known || !leader.equals(node)) {
             turnTo(leader, true);
         }
+        probed = true;
     }
 
     /** The last answer to a probe no longer shows that its sender runs. */
     void doubt() {
-        probed = null;
+        probed = false;
     }
 
     /** A counter that changes whenever all pending requests must be resent. */
@@ -195,7 +199,7 @@ final class LeaderSearch {
 
     /** Handles a timeout of the target. */
     void silent() {
-        if (!node.equals(elected) && !node.equals(relayed) && !node.equals(probed)) {
+        if (!node.equals(elected) && !node.equals(relayed) && !probed) {
             silent = node;
             rotate();
         }
@@ -220,7 +224,8 @@ final class LeaderSearch {
             return;
         }
         hops = 0;
-        if (elected != null && !elected.equals(node)) {
+        // This node's Log may learn a moment later than its Gateway that it leads.
+        if (elected != null && (!elected.equals(node) || elected.equals(self))) {
             turnTo(elected, true);
         } else {
             rotate();
@@ -242,6 +247,7 @@ final class LeaderSearch {
 
     private void turnTo(String next, boolean isKnown) {
         node = next;
+        probed = false;
         known = isKnown;
         turns++;
         resumeAt = Deadline.NEVER;

@@ -226,4 +226,27 @@ class LeaderSearchTest {
                 .filteredOn("n9"::equals)
                 .hasSizeGreaterThan(2);
     }
+
+    @Test
+    void aNodeThatHasWonAsksItselfAgainIfItsLogDoesNotKnowYet() {
+        LeaderSearch search = new LeaderSearch(new Driver().client.settings());
+        search.heard(2, "n1");
+
+        search.refused(Refusal.NOT_LEADER, null, 0);
+        search.resume(search.resumeAt());
+
+        assertThat(search.node()).isEqualTo("n1");
+    }
+
+    @Test
+    void anAnswerToAProbeDoesNotCountAfterTheSearchHasTurnedAway() {
+        LeaderSearch search = new LeaderSearch(new Driver().client.settings());
+        search.found("n2");
+        search.refused(Refusal.NOT_LEADER, "n3", 0);
+        search.refused(Refusal.NOT_LEADER, "n2", 0);
+
+        search.silent();
+
+        assertThat(search.node()).isNotEqualTo("n2");
+    }
 }

@@ -29,8 +29,12 @@ final class RelayMutants {
                         .patch("core/client/Client.java", "reported = List.copyOf(voters);", "")
                         .caughtByUnitTest(REQUESTS + "aMemberThatReachesOnlyAVoterThatItsLogLacksRelaysThroughIt"),
                 Mutant.of("probed leader counts as silent", "relaying", "a client avoids a leader that has restarted")
-                        .patch("core/client/LeaderSearch.java", "probed = leader;", "")
+                        .patch("core/client/LeaderSearch.java", "probed = true;", "")
                         .caughtByUnitTest(REQUESTS + "aLostRequestIsResentToALeaderThatAnswersProbes"),
+                Mutant.of("new leader asks others", "relaying", "its callers wait for a node that has stopped")
+                        .patch("core/client/LeaderSearch.java", "|| elected.equals(self)", "")
+                        .caughtByUnitTest("io.murmuration.core.client.LeaderSearchTest"
+                                + "#aNodeThatHasWonAsksItselfAgainIfItsLogDoesNotKnowYet"),
                 Mutant.of("one copy on two paths", "relaying", "a command that was refused takes effect")
                         .patch(FINDER, "request)); return true;", "request)); return false;")
                         .caughtByUnitTest(REQUESTS + "onlyTheFirstRequestIsDelayedAndEachCopyTakesOnePath"),
