@@ -167,6 +167,10 @@ public final class LogDriver {
             // The Machine may hang, so the commit index does not wait for it.
             perform(core.noteCommit(now));
             host.toMachine(new MachineMessage.SendResults(m.deadline()));
+            if (core.members().whyOutside() != null) {
+                // The node's callers wait while a removed replica stops, and its results are about to be erased.
+                host.toGroup(new GroupMessage.CommitNoted());
+            }
         } else if (message instanceof LogMessage.ResultsSent) {
             perform(core.noteCommit(now));
             host.toGroup(new GroupMessage.CommitNoted());

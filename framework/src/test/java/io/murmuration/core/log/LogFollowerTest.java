@@ -14,6 +14,12 @@ import static io.murmuration.core.log.Logs.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.driver.LogDriver;
+import io.murmuration.actor.driver.MemoryBudget;
+import io.murmuration.actor.driver.ReplicaHost;
+import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.ReadIndex;
@@ -28,6 +34,7 @@ import io.murmuration.core.model.LogRpc.TypesKnown;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Recovered;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -329,6 +336,27 @@ class LogFollowerTest {
         assertThat(all(truncated, Effect.MembersChanged.class))
                 .containsExactly(new Effect.MembersChanged(members("f", "l", "x"), 0, true));
         assertThat(rolledBack.members().whyOutside()).isNull();
+    }
+
+    @Test
+    void onlyARemovedNodeStopsWithoutWaitingForItsMachine() {
+        ReplicatedLog log = follower(1, entries(1, 1));
+        List<Object> told = new ArrayList<>();
+        ReplicaHost host = (ReplicaHost) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ReplicaHost.class}, (proxy, method, arguments) -> {
+                    told.addAll(arguments == null ? List.of() : List.of(arguments));
+                    return 0L;
+                });
+        LogDriver driver = new LogDriver(
+                new ReplicaId("g", Logs.GATEWAY_ID, peer("f")), log, new MemoryBudget(1 << 20, () -> 0), host);
+        driver.receive(new LogMessage.NoteCommit(0));
+        assertThat(told).doesNotContain(new GroupMessage.CommitNoted());
+
+        Entry removal = new Entry(id(2, 1), 0, new Payload.MembersSet(members("l", "x")));
+        log.receive(peer("l"), append(1, 1, id(1, 1), List.of(removal), 2), 0);
+        driver.receive(new LogMessage.NoteCommit(0));
+
+        assertThat(told).contains(new GroupMessage.CommitNoted());
     }
 
     /** A restart loses the commit index, and the configuration at the base may not include this node. */

@@ -69,6 +69,13 @@ final class AvailabilityMutants {
                 Mutant.of("all new voters still replay", SOURCE, "a shard's only replica moves too early")
                         .patch("core/log/MembershipCoordinator.java", "&& !replaying.containsAll(target.voters())", "")
                         .caughtByUnitTest(CORE + "log.LogChangeTest#replacesAllVotersOnlyWhenANewOneHasAppliedTheLog"),
+                Mutant.of("removed replica awaits its folds", SOURCE, "its node's callers wait at the end of a move")
+                        .patch(
+                                "actor/driver/LogDriver.java",
+                                "if (core.members().whyOutside() != null) {",
+                                "if (false) {")
+                        .caughtByUnitTest(
+                                CORE + "log.LogFollowerTest#onlyARemovedNodeStopsWithoutWaitingForItsMachine"),
                 Mutant.of("named target need not have replayed", SOURCE, "a shard's leadership moves too early")
                         .patch(COORDINATOR, "lag.caughtUp(named)", "named")
                         .caughtByUnitTest(CORE + "election.TransferCoordinatorTest#"
