@@ -89,7 +89,7 @@ final class EntityBackupIT {
         balances.deposit(replicas.get(1), 2_900, 3_100);
         for (int n : List.of(2, 3)) {
             // A snapshot is local, and none is taken until the node has applied something new.
-            join(replicas.get(n).read(Entities::size, LONG));
+            join(replicas.get(n).readIndexed(Entities::size, LONG));
             join(replicas.get(n).admin().snapshot(LONG));
             await().atMost(LONG)
                     .until(() -> cluster.tableEntries(n, GROUP, ".rows").isEmpty());
@@ -105,7 +105,7 @@ final class EntityBackupIT {
         newCluster("old", "n1,n2");
         start(1, storage);
         fill(start(2, "disk"));
-        join(replicas.get(1).read(Entities::size, LONG));
+        join(replicas.get(1).readIndexed(Entities::size, LONG));
         join(replicas.get(1).admin().snapshot(LONG));
         balances.deposit(replicas.get(1), 2_990, 3_010);
         cluster.stop(2);
