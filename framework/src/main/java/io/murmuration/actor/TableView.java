@@ -3,6 +3,7 @@ package io.murmuration.actor;
 import io.murmuration.actor.table.TableEngine.CacheUse;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.entities.TableMemory;
 import java.util.function.Supplier;
 
 /**
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
  * @param encodedBytes the size of the keys and entities in a backup
  * @param diskBytes the size of the table's files as of the last snapshot
  * @param unwrittenBytes the heap that changes take until a snapshot writes them
- * @param full whether those changes have reached their limit
+ * @param full whether those changes, or those of all tables of the node, have reached their limit
  * @param cache the cache that all tables of the node share
  * @param unreadable the finding about entities that this release cannot decode, or empty
  */
@@ -37,7 +38,7 @@ public record TableView(
                         table.rowBytes(),
                         disk.diskBytes(),
                         table.changesBytes(),
-                        table.isFull(),
+                        table.isFull() || disk.memory().waits(TableMemory.Use.CHANGES),
                         cache.get(),
                         unreadable);
     }

@@ -319,6 +319,9 @@ public final class StateMachine<S> {
 
         @Override
         public StateMachine<S> unobserved() {
+            if (observers.isEmpty() && silent == null) {
+                return StateMachine.this;
+            }
             return new StateMachine<>(silent == null ? StateMachine.this : silent, initial, List.of(), null);
         }
 

@@ -21,6 +21,7 @@ import io.murmuration.core.apply.Told;
 import io.murmuration.core.apply.Watcher;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.apply.leader.LeaderCounts;
 import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.ClientRpc;
@@ -48,6 +49,7 @@ public final class MachineDriver implements Port {
     private final LeaderTasksDriver leading;
     private final EntityScanDriver scan;
     private final WakeTimer timer;
+    private final Runnable wake;
     private final @Nullable ResultTracker results;
     private final @Nullable StateHashSchedule stateHashes;
     private boolean loggedChangedTypes;
@@ -85,6 +87,7 @@ public final class MachineDriver implements Port {
             Executor copying,
             @Nullable EffectRunner effects) {
         this.timer = new WakeTimer(host);
+        this.wake = () -> host.toMachine(new MachineMessage.Wake());
         this.results = core.appliedState().results();
         this.stateHashes =
                 results == null ? null : new StateHashSchedule(core, results, host, budget, background, () -> stopped);
@@ -117,7 +120,20 @@ public final class MachineDriver implements Port {
 
     /** Handles one message. It throws if an entry cannot be folded, the state has diverged or its table has failed. */
     public void receive(MachineMessage message) {
+        TableMemory tables = TableMemory.of(core.state());
+        tables.begin(wake);
+        try {
+            handle(message);
+        } finally {
+            tables.end();
+        }
+    }
+
+    private void handle(MachineMessage message) {
         perform(decide(message));
+        if (core.waitsForNode()) {
+            perform(core.slice());
+        }
         Backing disk = backing();
         TableFailed failure = disk == null ? null : disk.failure();
         if (failure != null) {
@@ -245,6 +261,7 @@ public final class MachineDriver implements Port {
     }
 
     private void perform(List<Effect> effects) {
+        TableMemory.of(core.state()).exceeds(TableMemory.Use.CHANGES, core.excessBytes());
         for (Effect effect : effects) {
             host.beforeEffect(effect);
             effect.to(this);
@@ -285,6 +302,7 @@ public final class MachineDriver implements Port {
     /** The reader reports a failure of the application's function to its caller, so the replica can ignore it. */
     @Override
     public void serve(Reader reader, Object state, long applied) {
+        TableMemory.of(state).awaitTurn();
         try {
             reader.read(state, applied);
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {

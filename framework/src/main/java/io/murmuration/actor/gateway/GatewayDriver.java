@@ -33,11 +33,13 @@ import io.murmuration.core.client.Request;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.KeyedCommand;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -107,6 +109,9 @@ public final class GatewayDriver implements ClientDriver.Host {
 
     /** The Machine has executed these reads. */
     private record ReadsDone(long handedOver, List<Long> numbers) implements GatewayMessage {}
+
+    /** The Machine has executed a part of a batch, whose results may be too large to hold until its end. */
+    record ReadsAnswered(List<Long> numbers) implements GatewayMessage {}
 
     private static final String NOT_CURRENT =
             "This node is joining or leaving the group, is cut off from the leader or lags behind it,"
@@ -213,6 +218,8 @@ public final class GatewayDriver implements ClientDriver.Host {
             drive(message);
         } else if (message instanceof ReadsDone done) {
             onReadsDone(done);
+        } else if (message instanceof ReadsAnswered part) {
+            part.numbers().forEach(reads::remove);
         } else if (message instanceof GatewayMessage.LeaderIs news) {
             onLeaderIs(news);
         } else if (message instanceof WatchMessage watch) {
@@ -656,12 +663,12 @@ public final class GatewayDriver implements ClientDriver.Host {
     public void read(Effect.Query query) {
         MachineActivity machine = activity;
         MachineActivity.Sample handedOver = machine.sample();
-        List<PendingRead> asked = new ArrayList<>(query.numbers().size());
+        Queue<ReadBatch.Numbered> asked = new ArrayDeque<>(query.numbers().size());
         for (long number : query.numbers()) {
             PendingRead read = reads.get(number);
             if (read != null) {
                 read.handOver(query.index(), handedOver);
-                asked.add(read);
+                asked.add(new ReadBatch.Numbered(number, read));
             }
         }
         answering(asked.size());

@@ -5,12 +5,20 @@ import io.murmuration.actor.MachineActivity;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.apply.Reader;
+import io.murmuration.core.apply.entities.TableMemory;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** The reads that a Gateway hands to the Machine together. Runs on the Machine's thread. */
 final class ReadBatch implements Reader {
-    private final List<PendingRead> reads;
+    /** Results may contain the entities, so they are released after this many bytes of a table on disk. */
+    private static final long PART_BYTES = 256 << 10;
+
+    record Numbered(long number, PendingRead read) {}
+
+    private final Queue<Numbered> reads;
     private final MachineActivity machine;
     private final CompletionDispatcher readers;
     private final GatewayPort gateway;
@@ -18,7 +26,7 @@ final class ReadBatch implements Reader {
     private @Nullable KeyLookup keys;
 
     ReadBatch(
-            List<PendingRead> reads,
+            Queue<Numbered> reads,
             MachineActivity machine,
             CompletionDispatcher readers,
             GatewayPort gateway,
@@ -39,12 +47,30 @@ final class ReadBatch implements Reader {
     public void read(Object state, long applied) {
         MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
         try {
-            reads.forEach(read -> read.carryOut(state, keys, applied, readers, gateway));
+            carryOut(state, applied);
         } finally {
             machine.begin(interrupted);
             readers.tell();
         }
         gateway.tell(done);
+    }
+
+    private void carryOut(Object state, long applied) {
+        TableMemory memory = TableMemory.of(state);
+        while (!reads.isEmpty()) {
+            List<Long> part = new ArrayList<>();
+            long usedMax = memory.usedBytes() + PART_BYTES;
+            while (!reads.isEmpty() && memory.usedBytes() < usedMax) {
+                Numbered next = reads.remove();
+                next.read().carryOut(state, keys, applied, readers, gateway);
+                part.add(next.number());
+            }
+            if (!reads.isEmpty()) {
+                readers.tell();
+                gateway.tell(new GatewayDriver.ReadsAnswered(part));
+                memory.awaitTurn();
+            }
+        }
     }
 
     @Override

@@ -45,7 +45,8 @@ final class TableExplainer {
         return String.format(
                 Locale.ROOT,
                 "This node has applied %,d of %,d committed entries, and waits for a snapshot to write its changed"
-                        + " entities, which fill their share of the memory (%,d bytes). The disk is too slow for the"
+                        + " entities, which fill their share of the memory (%,d bytes), or those of other groups."
+                        + " The disk is too slow for the"
                         + " load, or the share too small: check the disk, or raise murmuration.entities.memory-max and"
                         + " the heap.",
                 applied,

@@ -1,28 +1,132 @@
 package io.murmuration.actor.table;
 
+import io.murmuration.core.apply.entities.TableMemory;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the heap for unwritten changes evenly among the replicas of a node that have a table on disk. Thread-safe.
+ * Divides the heap for unwritten changes evenly among the replicas of a node that have a table on disk, and holds the
+ * limits of {@link TableMemory}. Thread-safe.
  */
 public final class ChangesBudget {
+    private static final Duration TURN_MAX = Duration.ofSeconds(2);
+
     private final long bytes;
     private final AtomicInteger replicas = new AtomicInteger();
+    private final DecodeTurns turns;
+    private final ExcessPool changesExcess;
+    private final ExcessPool dryRunsExcess;
 
     public ChangesBudget(long bytes) {
+        this(bytes, bytes / 4);
+    }
+
+    /** Replicas wait once they together exceed their shares by {@code excessBytes}, for either use. */
+    public ChangesBudget(long bytes, long excessBytes) {
         this.bytes = bytes;
+        this.turns = new DecodeTurns(bytes, TURN_MAX);
+        this.changesExcess = new ExcessPool(excessBytes, turns::expectedBytes);
+        this.dryRunsExcess = new ExcessPool(excessBytes, turns::expectedBytes);
     }
 
-    void join() {
+    Share join() {
         replicas.incrementAndGet();
+        return new Share();
     }
 
-    void leave() {
-        replicas.decrementAndGet();
-    }
+    /** The part of one run of a replica. */
+    final class Share implements TableMemory {
+        private volatile Runnable wake = () -> {};
+        private final ExcessPool.Claim changes = changesExcess.new Claim(() -> wake.run());
+        private final ExcessPool.Claim dryRuns = dryRunsExcess.new Claim(() -> wake.run());
 
-    /** Half of a replica's share. The other half takes new changes while a snapshot writes these. */
-    long snapshotBytes() {
-        return Math.max(1, bytes / (2L * Math.max(1, replicas.get())));
+        /** The Machine's thread while it handles a message. Only that uses the fields below. */
+        private volatile @Nullable Thread owner;
+
+        private DecodeTurns.@Nullable Turn turn;
+        private long usedBytes;
+
+        /** Half of the share. The other half takes new changes while a snapshot writes these. */
+        long snapshotBytes() {
+            return Math.max(1, bytes / (2L * Math.max(1, replicas.get())));
+        }
+
+        void leave() {
+            replicas.decrementAndGet();
+            changes.close();
+            dryRuns.close();
+        }
+
+        @Override
+        public void begin(Runnable wakeMachine) {
+            wake = wakeMachine;
+            owner = Thread.currentThread();
+            changes.begin();
+            dryRuns.begin();
+        }
+
+        @Override
+        public void end() {
+            endTurn();
+            owner = null;
+            changes.end();
+            dryRuns.end();
+        }
+
+        private ExcessPool.Claim claim(Use use) {
+            return use == Use.CHANGES ? changes : dryRuns;
+        }
+
+        @Override
+        public boolean admits(Use use) {
+            if (!claim(use).admits()) {
+                return false;
+            }
+            awaitTurn();
+            // The earlier turns may have filled the pool.
+            return claim(use).admits();
+        }
+
+        @Override
+        public boolean waits(Use use) {
+            return claim(use).waits();
+        }
+
+        @Override
+        public void exceeds(Use use, long excess) {
+            claim(use).exceeds(Math.max(0, excess));
+        }
+
+        @Override
+        public void awaitTurn() {
+            if (Thread.currentThread().equals(owner)) {
+                endTurn();
+                turn = turns.await();
+            }
+        }
+
+        private void endTurn() {
+            if (turn != null) {
+                turn.end();
+                turn = null;
+            }
+        }
+
+        @Override
+        public void used(int rowBytes) {
+            if (Thread.currentThread().equals(owner)) {
+                usedBytes += rowBytes;
+                turns.used(rowBytes);
+                if (turns.permitsFor(rowBytes) > (turn == null ? 0 : 2 * turn.permits())) {
+                    awaitTurn();
+                }
+            }
+        }
+
+        @Override
+        public long usedBytes() {
+            return usedBytes;
+        }
     }
 }

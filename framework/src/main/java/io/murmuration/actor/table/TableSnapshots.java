@@ -54,6 +54,7 @@ public final class TableSnapshots implements AutoCloseable {
     private final Sources sources;
     private final EntityState<?> entities;
     private final RowTable empty;
+    private final ChangesBudget.@Nullable Share share;
 
     /** The open tables, oldest first. Guarded by itself. */
     private final List<WorkingTable> working = new ArrayList<>();
@@ -67,9 +68,7 @@ public final class TableSnapshots implements AutoCloseable {
         this.sources = new Sources(files);
         this.entities = Objects.requireNonNull(EntityState.in(settings.initial()));
         this.empty = RowTable.empty(settings.codec(), entities.schema().initial());
-        if (settings.disk() != null) {
-            settings.disk().join();
-        }
+        this.share = settings.disk() == null ? null : settings.disk().join();
     }
 
     public boolean isOnDisk() {
@@ -247,7 +246,7 @@ public final class TableSnapshots implements AutoCloseable {
     }
 
     private WorkingTable newTable() {
-        WorkingTable table = new WorkingTable(files, Objects.requireNonNull(settings.disk()), this::closeBefore);
+        WorkingTable table = new WorkingTable(files, Objects.requireNonNull(share), this::closeBefore);
         synchronized (working) {
             working.add(table);
         }
@@ -279,8 +278,8 @@ public final class TableSnapshots implements AutoCloseable {
     @Override
     public void close() {
         synchronized (working) {
-            if (!closed && settings.disk() != null) {
-                settings.disk().leave();
+            if (!closed && share != null) {
+                share.leave();
             }
             closed = true;
         }

@@ -2,6 +2,7 @@ package io.murmuration.actor.table;
 
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
@@ -12,14 +13,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows on disk of one state of a replica, from its start or an installed snapshot on. Only snapshots write them.
- * One thread at a time writes, while others read.
+ * The rows on disk of one state of a replica, from its start or an installed snapshot on. One thread at a time writes,
+ * while others read.
  */
 final class WorkingTable implements Backing {
     private static final int BATCH_BYTES = 1 << 20;
 
     private final TableFiles files;
-    private final ChangesBudget budget;
+    private final ChangesBudget.Share budget;
     private final Consumer<WorkingTable> earlierCloser;
     private final List<Row> batch = new ArrayList<>();
     private int batchBytes;
@@ -34,7 +35,7 @@ final class WorkingTable implements Backing {
     private volatile long diskBytes;
     private volatile @Nullable TableFailed failure;
 
-    WorkingTable(TableFiles files, ChangesBudget budget, Consumer<WorkingTable> earlierCloser) {
+    WorkingTable(TableFiles files, ChangesBudget.Share budget, Consumer<WorkingTable> earlierCloser) {
         this.files = files;
         this.budget = budget;
         this.earlierCloser = earlierCloser;
@@ -63,8 +64,8 @@ final class WorkingTable implements Backing {
         imported = true;
     }
 
-    /** Writes the changes of a table that is based on this one. */
-    void write(RowTable changed) {
+    @Override
+    public void write(RowTable changed) {
         requireIntact();
         writingIndex = Math.max(writingIndex, changed.index());
         watched(() -> {
@@ -182,6 +183,11 @@ final class WorkingTable implements Backing {
     @Override
     public long changesBytesMax() {
         return budget.snapshotBytes();
+    }
+
+    @Override
+    public TableMemory memory() {
+        return budget;
     }
 
     @Override

@@ -27,8 +27,10 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.EntityRefused;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,8 @@ public final class AppliedState<S> {
     private final WatchHistory history;
     private final ReplyEncoder replies;
     private final boolean standalone;
+    private final boolean observed;
+    private final KeptFolds kept = new KeptFolds(this);
 
     private S state;
     private EntryId applied = EntryId.NONE;
@@ -58,6 +62,10 @@ public final class AppliedState<S> {
     private Sessions sessions;
     private ManagedTables managed = new ManagedTables(ManagedState.EMPTY);
     private @Nullable ResultTracker results;
+    /** In a dry run of entities, the state that keeps the results. */
+    private @Nullable AppliedState<?> original;
+
+    private boolean shareable;
     private boolean enforcesBacklog;
     private SentCommands sent = SentCommands.UNCHECKED;
     private long ticks;
@@ -88,6 +96,7 @@ public final class AppliedState<S> {
         this.history = new WatchHistory(codec, groupId, blueprint.settings().watchBytes());
         this.replies = new ReplyEncoder(machine, codec, chain);
         this.standalone = blueprint.isAlone();
+        this.observed = !machine.equals(machine.spi().unobserved());
         this.state = RowTable.encoding(initial, codec);
         this.members = base;
         this.sessions = new Sessions(bounds);
@@ -99,6 +108,7 @@ public final class AppliedState<S> {
                 group, image.last().index(), machine.options(), image.managed().version());
         state = RowTable.encoding(stateOf(image), codec);
         applied = image.last();
+        kept.take(applied);
         time = image.time();
         members = image.members();
         chain.restore(image.shape(), image.chain());
@@ -128,7 +138,7 @@ public final class AppliedState<S> {
     }
 
     /** Frees the changes to entities that a snapshot has written to the disk. */
-    void trimTable() {
+    public void trimTable() {
         RowTable table = table();
         if (table != null) {
             state = table.trimmed().placedIn(state);
@@ -234,6 +244,16 @@ public final class AppliedState<S> {
         sent = limit;
     }
 
+    /** Makes a dry run of entities pass its results to the state that it is a copy of. */
+    public void keepResultsIn(AppliedState<?> committed, boolean immutable) {
+        original = committed;
+        shareable = immutable;
+    }
+
+    public KeptFolds kept() {
+        return kept;
+    }
+
     /**
      * Applies the next entry. If it throws, the entry can still be applied as aborted or held.
      *
@@ -277,6 +297,7 @@ public final class AppliedState<S> {
         }
         time = now;
         applied = entry.id();
+        kept.take(applied);
     }
 
     private void open(EntryId id, LogTime now, Payload.OpenSession asked, @Nullable ReplyBatcher answers) {
@@ -361,6 +382,10 @@ public final class AppliedState<S> {
             chain.add(id, now, Kind.ABORTED, 0);
             return aborted;
         }
+        KeptFold known = kept.take(id);
+        if (known != null) {
+            return reuse(id, now, known, answers);
+        }
         Folded<S> folded = folded(id, now, command);
         sent.requireDeliverable(folded.actions(), codec);
         return commit(id, now, admitted(folded), answers);
@@ -377,8 +402,13 @@ public final class AppliedState<S> {
 
     private void fire(EntryId id, LogTime now, Payload payload, Reply.@Nullable Aborted aborted) {
         ManagedState.Timer timer = timerOf(payload, now);
+        KeptFold known = kept.take(id);
         if (timer == null) {
             chain.add(id, now, Kind.NO_OP, 0);
+        } else if (known != null) {
+            managed.timers.cancel(timer.key());
+            reuse(id, now, known, null);
+            fired++;
         } else if (aborted == null) {
             Folded<S> folded = admitted(timer, folded(id, now, timer.command()));
             managed.timers.cancel(timer.key());
@@ -415,11 +445,15 @@ public final class AppliedState<S> {
     /** A result may emit into a full backlog, because refusing it would keep its own effect there. */
     private void complete(EntryId id, LogTime now, Payload.EffectCompleted completed, Reply.@Nullable Aborted aborted) {
         ManagedState.Effect first = managed.effects.first(completed.key());
+        KeptFold known = kept.take(id);
         if (first == null || !first.id().equals(completed.id())) {
             chain.add(id, now, Kind.NO_OP, 0);
         } else if (completed.result() == null || aborted != null) {
             managed.remove(completed.key(), first);
             chain.add(id, now, Kind.EFFECT_COMPLETED, 0);
+        } else if (known != null) {
+            managed.remove(completed.key(), first);
+            reuse(id, now, known, null);
         } else {
             Folded<S> folded = admitted(first, folded(id, now, completed.result()));
             managed.remove(completed.key(), first);
@@ -444,7 +478,7 @@ public final class AppliedState<S> {
             if (results != null) {
                 results.upgraded(id.index(), folded.result());
             }
-            adopt(id, now, folded, null);
+            adopt(id, now, folded);
             managed.perform(folded.actions(), folded.meta(), chain, members.featureLevel());
         }
         members = next;
@@ -532,15 +566,65 @@ public final class AppliedState<S> {
         if (results != null) {
             results.folded(id.index(), folded.command(), folded.result());
         }
-        CommandResult executed = adopt(id, now, folded, answers);
+        CommandResult executed = adopt(id, now, folded);
+        if (original != null) {
+            original.keep(folded, executed, shareable);
+        }
+        return finish(id, now, executed, folded.actions(), folded.meta(), answers);
+    }
+
+    private void keep(Folded<?> folded, CommandResult executed, boolean immutable) {
+        Object after = Objects.requireNonNull(folded.result().state());
+        RowTable table = RowTable.of(after);
+        long index = folded.meta().index();
+        kept.add(
+                new KeptFold(
+                        folded.meta(),
+                        folded.encoded(),
+                        EntityState.withoutTable(after),
+                        table == null ? List.of() : KeptFold.editsOf(table, index),
+                        executed,
+                        folded.actions(),
+                        results == null ? null : results.sumsOf(index, folded.command(), folded.result())),
+                immutable && table != null);
+    }
+
+    /** Like {@link #commit}, with the result of the entry's dry run. */
+    private Reply reuse(EntryId id, LogTime now, KeptFold known, @Nullable ReplyBatcher answers) {
+        if (observed) {
+            // Observers receive decoded values, which only a fold has.
+            var unused = folded(id, now, known.command());
+        }
+        if (results != null) {
+            results.reused(id.index(), known.sums());
+        }
+        replaceState(known.appliedTo(Objects.requireNonNull(state)));
+        history.add(id, now, known.command(), known.result().reply());
+        return finish(id, now, known.result(), known.actions(), known.meta(), answers);
+    }
+
+    private Reply finish(
+            EntryId id,
+            LogTime now,
+            CommandResult executed,
+            List<ManagedTables.Prepared> actions,
+            Meta meta,
+            @Nullable ReplyBatcher answers) {
+        if (answers != null && executed.loss() != null) {
+            answers.lost(id.index(), executed.loss().command(), executed.loss().cause());
+        }
         chain.add(id, now, executed.kind(), executed.digest());
-        managed.perform(folded.actions(), folded.meta(), chain, members.featureLevel());
+        managed.perform(actions, meta, chain, members.featureLevel());
         return executed.reply();
     }
 
-    private CommandResult adopt(EntryId id, LogTime now, Folded<S> folded, @Nullable ReplyBatcher answers) {
+    private CommandResult adopt(EntryId id, LogTime now, Folded<S> folded) {
         state = folded.result().state();
-        CommandResult executed = replies.outcome(folded.command(), folded.result(), folded.meta(), answers);
+        RowTable table = table();
+        if (table != null && table.holdsLargeWrite()) {
+            state = table.withoutWrite().placedIn(state);
+        }
+        CommandResult executed = replies.outcome(folded.command(), folded.result());
         history.add(id, now, folded.encoded(), executed.reply());
         return executed;
     }

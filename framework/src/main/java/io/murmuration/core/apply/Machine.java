@@ -1,6 +1,7 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -16,6 +17,7 @@ import io.murmuration.machine.StateMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class Machine<S> {
     /** The maximum number of entries that are applied before other messages are processed. */
     public static final int SLICE_ENTRIES = 256;
+
+    /** A slice or a dry run also ends when it has read and written this much of a table on disk. */
+    public static final long SLICE_ROW_BYTES = 4 << 20;
 
     private static final long NOT_PAUSED = -1;
 
@@ -53,6 +58,7 @@ public final class Machine<S> {
     private long pausedAt = NOT_PAUSED;
 
     private boolean copying;
+    private boolean waitsForNode;
 
     private long readsFrom;
 
@@ -167,6 +173,7 @@ public final class Machine<S> {
      * @return the effects to perform
      */
     public List<Effect> slice() {
+        waitsForNode = false;
         if (mustWait()) {
             continues = false;
             return List.of();
@@ -189,7 +196,7 @@ public final class Machine<S> {
             serve(effects);
         }
         effects.addAll(notices);
-        continues = failure == null && !backlog.isEmpty();
+        continues = failure == null && !backlog.isEmpty() && !waitsForNode;
         if (failure == null) {
             takeIfDue(effects);
         }
@@ -264,6 +271,9 @@ public final class Machine<S> {
     public List<Effect> snapshotEnded(long index, boolean stored) {
         trigger.ended(index, stored);
         appliedState.trimTable();
+        if (stored) {
+            checkTable();
+        }
         return takeIfDue(resume(new ArrayList<>(snapshotEncoded(index))));
     }
 
@@ -340,7 +350,7 @@ public final class Machine<S> {
     }
 
     private List<Effect> resume(List<Effect> effects) {
-        if (!continues && !backlog.isEmpty() && !mustWait()) {
+        if (!continues && !backlog.isEmpty() && !waitsForNode && !mustWait()) {
             continues = true;
             effects.add(new Effect.Continue());
         }
@@ -355,6 +365,27 @@ public final class Machine<S> {
     private boolean waitsForTable() {
         RowTable table = trigger.isRunning() ? appliedState.table() : null;
         return table != null && table.isFull();
+    }
+
+    /** {@return whether {@link TableMemory} has not admitted the next entry, so that {@link #slice} must be retried} */
+    public boolean waitsForNode() {
+        return waitsForNode;
+    }
+
+    /** {@return by how much the changes that wait for a snapshot exceed this replica's share of the heap} */
+    public long excessBytes() {
+        RowTable table = trigger.isRunning() ? appliedState.table() : null;
+        return table == null ? 0 : table.excessBytes();
+    }
+
+    /** No snapshot may be taken before a replay is checked, but a start discards rows that have no checkpoint. */
+    private void writeUncheckedChanges() {
+        RowTable table = appliedState.isUnchecked() ? appliedState.table() : null;
+        if (table != null && table.isFull()) {
+            Objects.requireNonNull(table.backing()).write(table);
+            appliedState.trimTable();
+            trigger.want();
+        }
     }
 
     /** Requests a snapshot if the table needs one, and returns whether the slice must end. */
@@ -384,7 +415,7 @@ public final class Machine<S> {
 
     /** {@return whether folding waits for a snapshot, for a hash of a mutable state, or for a copy of the state} */
     public boolean isPaused() {
-        return pausedAt != NOT_PAUSED || captures.pause() || copying || waitsForTable();
+        return pausedAt != NOT_PAUSED || captures.pause() || copying || waitsForTable() || waitsForNode;
     }
 
     /**
@@ -513,15 +544,22 @@ public final class Machine<S> {
 
     /** If an entry fails, the entries before it remain applied and their clients are answered. */
     private @Nullable RuntimeException foldSlice(ReplyBatcher answers, List<Effect> notices) {
-        for (int count = 0; count < SLICE_ENTRIES; count++) {
+        TableMemory memory = TableMemory.of(state());
+        long usedMax = memory.usedBytes() + SLICE_ROW_BYTES;
+        for (int count = 0; count < SLICE_ENTRIES && memory.usedBytes() < usedMax; count++) {
             Pending next = backlog.peek();
             if (next == null || waitsForCopy()) {
+                return null;
+            }
+            if (!(next.entry().payload() instanceof Payload.NoOp) && !memory.admits(TableMemory.Use.CHANGES)) {
+                waitsForNode = true;
                 return null;
             }
             // A caller that still waits for a replayed entry retries, and gets the reply that its session holds.
             boolean answering = next.answering() && !appliedState.isUnchecked();
             try {
                 appliedState.fold(next.entry(), answering ? answers : null);
+                writeUncheckedChanges();
             } catch (FoldFailed | TableFailed failure) {
                 return failure;
             }
@@ -574,8 +612,8 @@ public final class Machine<S> {
     }
 
     private List<Effect> takeIfDue(List<Effect> effects) {
-        ResultTracker results = appliedState.results();
-        if (results != null && !results.allowsSnapshot()) {
+        // A snapshot would make a rewritten state permanent.
+        if (appliedState.isUnchecked()) {
             return effects;
         }
         if (hasState && trigger.begins(applied().index())) {

@@ -68,11 +68,6 @@ final class ReplayCheck {
         return last;
     }
 
-    /** Whether all entries up to an applied index have passed every comparison that covers them. */
-    boolean hasPassed(long index) {
-        return state == null && (ranges.isEmpty() || index < ranges.element().first());
-    }
-
     void folded(Object command) {
         folds++;
         Object own = command instanceof Relayed<?> carrier ? Objects.requireNonNull(carrier.command()) : command;

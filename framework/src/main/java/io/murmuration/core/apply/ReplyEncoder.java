@@ -7,7 +7,6 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,15 @@ final class ReplyEncoder {
     private final OutcomeChain chain;
 
     /** A command's outcome, with a digest that is equal on all replicas that have not diverged. */
-    record CommandResult(Reply reply, Kind kind, long digest) {}
+    record CommandResult(
+            Reply reply, Kind kind, long digest, @Nullable Loss loss) {
+        CommandResult losing(String command, Throwable cause) {
+            return new CommandResult(reply, kind, digest, new Loss(command, cause));
+        }
+    }
+
+    /** Why a caller does not get the value that its fold has returned. */
+    record Loss(String command, Throwable cause) {}
 
     ReplyEncoder(StateMachine<?> machine, Codec codec, OutcomeChain chain) {
         this.machine = machine;
@@ -26,11 +33,10 @@ final class ReplyEncoder {
         this.chain = chain;
     }
 
-    CommandResult outcome(Command<?> command, Applied<?, ?> result, Meta meta, @Nullable ReplyBatcher answers) {
+    CommandResult outcome(Command<?> command, Applied<?, ?> result) {
         String name = command.getClass().getName();
         if (result.reason() != null) {
-            return withoutDigest(
-                    ReplyLimits.declined(result.reason(), rejection(result.rejection(), name, meta, answers)));
+            return declined(result.reason(), result.rejection(), name);
         }
         if (result.reply() == null && machine.spi().repliesVoid(command)) {
             return withoutDigest(Reply.Replied.VOID);
@@ -38,31 +44,21 @@ final class ReplyEncoder {
         if (result.reply() == null) {
             // A lookup of a missing key easily returns null. That must not stop every replica permanently.
             Reply.Unencodable none = ReplyLimits.none(name);
-            if (answers != null) {
-                answers.lost(meta.index(), name, new NullPointerException(none.why()));
-            }
-            return withoutDigest(none);
+            return withoutDigest(none).losing(name, new NullPointerException(none.why()));
         }
         try {
-            return encoded(result.reply(), name, meta, answers);
+            return encoded(result.reply(), name);
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
-            if (answers != null) {
-                answers.lost(meta.index(), name, thrown);
-            }
-            return withoutDigest(ReplyLimits.unencodable(name, ""));
+            return withoutDigest(ReplyLimits.unencodable(name, "")).losing(name, thrown);
         }
     }
 
     /** A rejection whose value cannot be encoded keeps only its reason. */
-    private @Nullable Encoded rejection(
-            @Nullable Object value, String command, Meta meta, @Nullable ReplyBatcher answers) {
+    private CommandResult declined(String reason, @Nullable Object value, String command) {
         try {
-            return value == null ? null : codec.encode(value);
+            return withoutDigest(ReplyLimits.declined(reason, value == null ? null : codec.encode(value)));
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
-            if (answers != null) {
-                answers.lost(meta.index(), command, thrown);
-            }
-            return null;
+            return withoutDigest(ReplyLimits.declined(reason, null)).losing(command, thrown);
         }
     }
 
@@ -70,7 +66,7 @@ final class ReplyEncoder {
      * A reply that fails verification is hashed like one that passes. The verdict may depend on the order of a hash
      * collection, which differs between replicas that have not diverged.
      */
-    private CommandResult encoded(Object value, String command, Meta meta, @Nullable ReplyBatcher answers) {
+    private CommandResult encoded(Object value, String command) {
         try {
             return hashed(value, codec.encode(value), command);
         } catch (Codec.CodecException e) {
@@ -79,11 +75,11 @@ final class ReplyEncoder {
                 throw e;
             }
             CommandResult unverified = hashed(value, refused, command);
-            if (answers != null) {
-                answers.lost(meta.index(), command, e);
-            }
             return new CommandResult(
-                    ReplyLimits.unencodable(command, e.path()), unverified.kind(), unverified.digest());
+                    ReplyLimits.unencodable(command, e.path()),
+                    unverified.kind(),
+                    unverified.digest(),
+                    new Loss(command, e));
         }
     }
 
@@ -92,11 +88,11 @@ final class ReplyEncoder {
         return reply instanceof Reply.Unencodable tooLarge
                 ? withoutDigest(tooLarge)
                 : new CommandResult(
-                        reply, Kind.REPLIED, chain.digest(encoded.manifest(), codec.canonical(value, encoded)));
+                        reply, Kind.REPLIED, chain.digest(encoded.manifest(), codec.canonical(value, encoded)), null);
     }
 
     /** Hashes only the kind of outcome, because an application may reword its rejections between versions. */
     private static CommandResult withoutDigest(Reply reply) {
-        return new CommandResult(reply, Kind.carriedOut(reply), 0);
+        return new CommandResult(reply, Kind.carriedOut(reply), 0, null);
     }
 }

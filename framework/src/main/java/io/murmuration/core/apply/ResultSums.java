@@ -70,11 +70,21 @@ final class ResultSums {
     }
 
     private void add(ValueDigests.@Nullable Form form, long position, @Nullable Object value) {
-        if (form == null) {
-            return;
+        if (form != null) {
+            add(form.shape(), mix(position, digests.hash(form, value)));
         }
+    }
+
+    void addAll(ResultSums other) {
+        decisions += other.decisions;
+        for (int at = 0; at < other.count; at++) {
+            add(other.shapes[at], other.sums[at]);
+        }
+    }
+
+    private void add(long shape, long term) {
         int at = 0;
-        while (at < count && shapes[at] != form.shape()) {
+        while (at < count && shapes[at] != shape) {
             at++;
         }
         if (at == count) {
@@ -82,11 +92,11 @@ final class ResultSums {
                 shapes = Arrays.copyOf(shapes, 2 * count);
                 sums = Arrays.copyOf(sums, 2 * count);
             }
-            shapes[at] = form.shape();
+            shapes[at] = shape;
             sums[at] = 0;
             count++;
         }
-        sums[at] += mix(position, digests.hash(form, value));
+        sums[at] += term;
     }
 
     /** Returns the sums as those of a range, and starts again. */

@@ -1,6 +1,5 @@
 package io.murmuration.core.apply;
 
-import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.NotedResults;
@@ -65,17 +64,6 @@ public final class ResultTracker {
         return state.applied().index() < check.last();
     }
 
-    /** A snapshot would make a rewritten state permanent. A table that has filled its heap cannot wait for the end. */
-    boolean allowsSnapshot() {
-        if (!isChecking()) {
-            return true;
-        }
-        RowTable table = state.table();
-        return table != null
-                && table.isFull()
-                && check.hasPassed(state.applied().index());
-    }
-
     private boolean isActive() {
         return state.members().featureLevel() >= FeatureLevel.CHECKED_REPLAY;
     }
@@ -87,6 +75,25 @@ public final class ResultTracker {
         }
         if (isChecking()) {
             check.folded(command);
+        }
+    }
+
+    /** What {@link #folded} would add for a fold of a dry run, which has this state's feature level. */
+    @Nullable
+    ResultSums sumsOf(long index, Object command, Applied<?, ?> result) {
+        if (!isActive()) {
+            return null;
+        }
+        ResultSums own = new ResultSums(digests);
+        own.folded(index, command, result);
+        return own;
+    }
+
+    /** Like {@link #folded}, with the result of {@link #sumsOf}. */
+    void reused(long index, @Nullable ResultSums kept) {
+        foldedAt = index;
+        if (kept != null) {
+            sums.addAll(kept);
         }
     }
 

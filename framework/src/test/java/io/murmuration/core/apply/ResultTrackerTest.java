@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.core.apply.Payments.Account;
 import io.murmuration.core.apply.Payments.Pay;
 import io.murmuration.core.apply.entities.Backing;
+import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.StateMachine;
@@ -121,20 +122,34 @@ class ResultTrackerTest {
     }
 
     @Test
-    void aFullTableIsWrittenDuringTheCheckButOnlyAfterARangeHasPassed() {
+    void aFullTableIsWrittenDuringTheCheckWithoutASnapshot() {
         StateMachine<?> release = entities(new Account(100), PAYING);
         JournaledMachine node = history(release).restart(release);
         Map<String, Object> alwaysFull = Map.of(
-                "get", new byte[0], "writingIndex", 0L, "writtenIndex", 0L, "changesBytesMax", 1L, "isImported", false);
+                "get",
+                new byte[0],
+                "writingIndex",
+                0L,
+                "writtenIndex",
+                0L,
+                "changesBytesMax",
+                1L,
+                "isImported",
+                false,
+                "memory",
+                TableMemory.UNLIMITED);
+        List<String> calls = new ArrayList<>();
         Backing disk = (Backing) Proxy.newProxyInstance(
-                Backing.class.getClassLoader(),
-                new Class<?>[] {Backing.class},
-                (self, method, none) -> alwaysFull.get(method.getName()));
+                Backing.class.getClassLoader(), new Class<?>[] {Backing.class}, (self, method, none) -> {
+                    calls.add(method.getName());
+                    return alwaysFull.get(method.getName());
+                });
         node.replayTo(2);
         AppliedState<?> state = node.machine.appliedState();
         state.replaceState(state.table().movedTo(disk).placedIn(state.state()));
 
         assertThat(Till.only(Effect.Take.class, node.replayTo(3))).isEmpty();
-        assertThat(Till.only(Effect.Take.class, node.replayTo(4))).hasSize(1);
+        assertThat(Till.only(Effect.Take.class, node.replayTo(4))).isEmpty();
+        assertThat(calls).contains("write");
     }
 }

@@ -10,6 +10,9 @@ final class EntityMutants {
     private static final String SOURCES = "actor/table/Sources.java";
     private static final String ROWS = "core/apply/entities/RowTable.java";
     private static final String MACHINE = "core/apply/Machine.java";
+    private static final String DRY_RUNS = "core/apply/leader/DryRuns.java";
+    private static final String STATE = "core/apply/AppliedState.java";
+    private static final String KEPT = "core/apply/KeptFold.java";
     private static final String FOLD = "machine/EntityFold.java";
     private static final String SENT = "core/apply/SentCommands.java";
     private static final String MERGE = "sharding/page/PageMerge.java";
@@ -168,6 +171,50 @@ final class EntityMutants {
                         .patch("actor/driver/TableTransfers.java", "reads.addAction(served.chunks()::close);", "")
                         .withEntities("CUT")
                         .caughtBy("TABLE_BOUNDED"));
+    }
+
+    static List<Mutant> memory() {
+        return List.of(
+                Mutant.of("dry runs ignore their share", SOURCE, "a burst exhausts the heap of the leader")
+                        .patch(DRY_RUNS, "committed.kept().excessBytes() <= 0 &&", "")
+                        .withEntities("SLOW_DISK")
+                        .caughtBy("TABLE_BOUNDED"),
+                Mutant.of("replay ignores its share", SOURCE, "a restart exhausts the heap")
+                        .patch(MACHINE, "writeUncheckedChanges();", "")
+                        .withEntities("CRASH")
+                        .caughtBy("TABLE_BOUNDED"),
+                Mutant.of("folds ignore the node's excess", SOURCE, "many shards exhaust the heap")
+                        .patch(MACHINE, "!memory.admits(TableMemory.Use.CHANGES)", "count < 0")
+                        .caughtByUnitTest(TEST + "foldsWaitWhileOtherGroupsExceedTheirShares"),
+                Mutant.of("dry runs ignore the node's excess", SOURCE, "many leaders exhaust the heap")
+                        .patch(DRY_RUNS, "&& TableMemory.of(committed.state()).admits(TableMemory.Use.DRY_RUNS)", "")
+                        .caughtByUnitTest(TEST + "dryRunsWaitWhileThoseOfOtherGroupsExceedTheirShares"),
+                Mutant.of("excess never released", SOURCE, "the shards of a node stop folding")
+                        .patch("actor/table/ExcessPool.java", "if (bytes != excess)", "if (bytes > excess)")
+                        .withShardedEntities("LOSS")
+                        .caughtBy("LIVENESS"));
+    }
+
+    static List<Mutant> reuse() {
+        return List.of(
+                Mutant.of("reuse drops the writes", SOURCE, "the leader loses a change")
+                        .patch(KEPT, "table.repeat(edit,", "table.repeat(new RowTable.Edit(edit.key(), 0, null),")
+                        .withEntities("LOSS")
+                        .caughtBy("SAME_STATE"),
+                Mutant.of("reuse drops the mailbox", SOURCE, "a sent command is applied twice")
+                        .patch(KEPT, "rewrapped(frame,", "rewrapped(state,")
+                        .withShardedEntities("LOSS")
+                        .caughtBy("SAME_STATE"),
+                Mutant.of("reuse drops the digests", SOURCE, "a former leader cannot restart")
+                        .patch(STATE, "results.reused(id.index(), known.sums());", "")
+                        .withEntities("CRASH")
+                        .caughtBy("CORE: gives other results"),
+                Mutant.of("reuse of a discarded dry run", SOURCE, "the leader applies another command")
+                        .patch(DRY_RUNS, "committed.kept().clear();", "")
+                        .caughtByUnitTest(TEST + "aDiscardedDryRunIsNotReused"),
+                Mutant.of("reuse across terms", SOURCE, "a former leader diverges")
+                        .patch("core/apply/KeptFolds.java", "&& last.meta().term() == id.term()", "")
+                        .caughtByUnitTest(TEST + "aDryRunIsNotReusedForAnotherLeadersEntry"));
     }
 
     static List<Mutant> pages() {

@@ -79,6 +79,8 @@ final class Mutants {
         all.addAll(EntityMutants.recovery());
         all.addAll(EntityMutants.transfers());
         all.addAll(EntityMutants.resources());
+        all.addAll(EntityMutants.memory());
+        all.addAll(EntityMutants.reuse());
         all.addAll(EntityMutants.folds());
         all.addAll(EntityMutants.pages());
         all.addAll(EntityMutants.unreadable());

@@ -37,7 +37,7 @@ final class ReplayMutants {
                         .patch("core/apply/Machine.java", "if (rewritten != null)", "if (false)")
                         .caughtByUnitTest(TEST + "theMessageNamesTheEntriesAndTheWaysOut"),
                 Mutant.of("snapshot during the check", "replay check", "a rewritten state becomes permanent")
-                        .patch("core/apply/Machine.java", "!results.allowsSnapshot()", "false")
+                        .patch("core/apply/Machine.java", "if (appliedState.isUnchecked()) {", "if (false) {")
                         .caughtByUnitTest(HELD_BACK),
                 Mutant.of("replies during the check", "replay check", "a caller gets a rewritten reply")
                         .patch("core/apply/Machine.java", " && !appliedState.isUnchecked()", "")

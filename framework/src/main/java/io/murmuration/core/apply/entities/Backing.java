@@ -31,6 +31,11 @@ public interface Backing {
     /** The heap that changes may take before a snapshot is due. */
     long changesBytesMax();
 
+    TableMemory memory();
+
+    /** Writes the changes of a table that is based on these rows, on one thread at a time. That is not durable. */
+    void write(RowTable changed);
+
     /** Whether the rows were imported from another form of snapshot, so that a restart would import them again. */
     boolean isImported();
 

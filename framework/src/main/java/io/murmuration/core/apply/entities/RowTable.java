@@ -33,6 +33,9 @@ public final class RowTable implements EntityTable, StoredRows {
     /** What a change takes in the heap besides its key and value: a node and two array headers. */
     private static final int CHANGE_OVERHEAD_BYTES = 80;
 
+    /** A larger entity is not left in the table in its decoded form. */
+    private static final int DECODED_BYTES_MAX = 1 << 10;
+
     private static final byte[] FIRST_KEY = {};
 
     /** What all versions of a table share. */
@@ -63,10 +66,28 @@ public final class RowTable implements EntityTable, StoredRows {
      * What a fold has stored under a key, even if that changed nothing.
      *
      * @param entity null if the key has none
+     * @param edit the same in encoded form
      * @param earlier the previous write of the same fold
      */
     public record Write(
-            String key, @Nullable Object entity, @Nullable Write earlier) {}
+            String key,
+            @Nullable Object entity,
+            Edit edit,
+            @Nullable Write earlier) {}
+
+    /**
+     * A write that an equal table can {@link #repeat} without reading the disk.
+     *
+     * @param lengthBefore the length of the value that it has replaced
+     * @param value null if the row has stayed as it was
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Edit(byte[] key, int lengthBefore, byte @Nullable [] value) {
+        /** The heap that it takes. */
+        public long bytes() {
+            return changeBytes(key, value == null ? Row.DELETED : value);
+        }
+    }
 
     private final Context context;
     private final KeyTree<byte[]> tree;
@@ -212,6 +233,7 @@ public final class RowTable implements EntityTable, StoredRows {
         byte[] key = text.getBytes(UTF_8);
         KeyTree.Node<byte[]> change = tree.find(key);
         byte[] value = change != null ? Objects.requireNonNull(change.value()) : stored(key);
+        used(value);
         return new Slot() {
             @Override
             public @Nullable Object entity() {
@@ -221,12 +243,37 @@ public final class RowTable implements EntityTable, StoredRows {
             @Override
             public EntityTable with(@Nullable Object entity, long at) {
                 byte[] next = entity == null ? Row.DELETED : encode(text, entity);
-                return changed(key, value, change, next, at).trimmed().after(new Write(text, entity, writeAt(at)));
+                used(next);
+                Edit edit = new Edit(key, value.length, Arrays.equals(value, next) ? null : next);
+                return changed(edit, change, at).trimmed().after(new Write(text, entity, edit, writeAt(at)));
             }
         };
     }
 
-    private RowTable after(Write last) {
+    private void used(byte[] value) {
+        Backing backing = context.backing();
+        if (backing != null) {
+            backing.memory().used(value.length);
+        }
+    }
+
+    /** Makes a write that a dry run has made to an equal table, at the same log index. */
+    public RowTable repeat(Edit edit, long at) {
+        return changed(edit, tree.find(edit.key()), at).trimmed();
+    }
+
+    /** Whether the last fold has left a large decoded entity here, which no budget counts. */
+    public boolean holdsLargeWrite() {
+        return write != null
+                && (write.earlier() != null
+                        || Math.max(write.edit().lengthBefore(), write.edit().bytes()) > DECODED_BYTES_MAX);
+    }
+
+    public RowTable withoutWrite() {
+        return after(null);
+    }
+
+    private RowTable after(@Nullable Write last) {
         return new RowTable(context, tree, size, rowBytes, footprint, index, last);
     }
 
@@ -252,12 +299,15 @@ public final class RowTable implements EntityTable, StoredRows {
         }
     }
 
-    private RowTable changed(
-            byte[] key, byte[] before, KeyTree.@Nullable Node<byte[]> replaced, byte[] after, long at) {
-        if (Arrays.equals(before, after)) {
+    private RowTable changed(Edit edit, KeyTree.@Nullable Node<byte[]> replaced, long at) {
+        byte[] key = edit.key();
+        byte[] after = edit.value();
+        if (after == null) {
             return new RowTable(context, tree, size, rowBytes, footprint, at);
         }
-        long rows = size + Integer.signum(after.length) - Integer.signum(before.length);
+        // After a fold that was not reused, an equal entity may have other bytes here than in the dry run.
+        int before = replaced == null ? edit.lengthBefore() : Objects.requireNonNull(replaced.value()).length;
+        long rows = size + Integer.signum(after.length) - Integer.signum(before);
         long bytes = rowBytes + Row.size(key, after) - Row.size(key, before);
         if (context.backing() == null) {
             KeyTree<byte[]> next = after.length == 0 ? tree.without(key) : tree.with(key, after, at);
@@ -306,10 +356,16 @@ public final class RowTable implements EntityTable, StoredRows {
         return backing != null && (changesBytes() >= backing.changesBytesMax() || backing.isImported());
     }
 
-    /** Whether folding must wait for a snapshot that is writing the changes. */
+    /** Whether folding must wait until the changes are written. */
     public boolean isFull() {
         Backing backing = context.backing();
         return backing != null && changesBytes() >= 2 * backing.changesBytesMax();
+    }
+
+    /** By how much the unwritten changes exceed the replica's share of the heap. */
+    public long excessBytes() {
+        Backing backing = context.backing();
+        return backing == null ? 0 : Math.max(0, changesBytes() - 2 * backing.changesBytesMax());
     }
 
     /** Returns all rows. Unlike this table, the cursor stays readable when later changes are written. */
@@ -355,6 +411,7 @@ public final class RowTable implements EntityTable, StoredRows {
             for (Row row = rows.next(); row != null; row = rows.next()) {
                 String key = new String(row.key(), UTF_8);
                 byte[] value = row.value();
+                used(value);
                 if (!visitor.visit(key, value, Row.size(row.key(), value))) {
                     return;
                 }

@@ -5,10 +5,12 @@ import io.murmuration.core.apply.BacklogFull;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.SentCommands;
 import io.murmuration.core.apply.SentTooLarge;
 import io.murmuration.core.apply.TimerMustWait;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
@@ -70,7 +72,7 @@ final class DryRuns {
     void requested(DryRun next) {
         request = next;
         if (!next.continues()) {
-            copy = null;
+            dropCopy();
             tainted = null;
         }
     }
@@ -78,7 +80,13 @@ final class DryRuns {
     void end() {
         request = null;
         tainted = null;
+        dropCopy();
+    }
+
+    /** The log may depart from the dry runs, so entries that are not applied yet are folded again. */
+    private void dropCopy() {
         copy = null;
+        committed.kept().clear();
     }
 
     boolean isCopying() {
@@ -92,6 +100,7 @@ final class DryRuns {
         RowTable table = state == null ? null : state.table();
         if (state != null && table != null) {
             state.replaceState(table.guardedBy(withheld::requireReadable).placedIn(state.state()));
+            state.keepResultsIn(committed, !result.mutable);
         }
         if (result.failure != null) {
             port.report(
@@ -102,14 +111,32 @@ final class DryRuns {
 
     /** Answers the request if possible. A new copy needs the whole log to be applied. */
     void step() {
+        if (copy != null && copy.state != null) {
+            copy.state.trimTable();
+        }
+        answer();
+        TableMemory.of(committed.state())
+                .exceeds(TableMemory.Use.DRY_RUNS, committed.kept().excessBytes());
+    }
+
+    /** Applying the entries of earlier dry runs makes room, and that never waits for a dry run. */
+    private boolean hasRoom() {
+        return committed.kept().excessBytes() <= 0
+                && TableMemory.of(committed.state()).admits(TableMemory.Use.DRY_RUNS);
+    }
+
+    private void answer() {
         DryRun next = request;
         if (next == null || copying) {
             return;
         }
         if (copy != null && copy.state != null && copy.state.applied().index() != next.previous()) {
-            copy = null;
+            dropCopy();
         }
         if (copy != null) {
+            if (!hasRoom()) {
+                return;
+            }
             request = null;
             port.dryRunEnded(
                     copy.state == null
@@ -134,8 +161,13 @@ final class DryRuns {
 
     private DryRun.Result run(DryRun next, AppliedState<?> state, boolean mutable) {
         Map<Long, Payload> replaced = new HashMap<>();
+        TableMemory memory = TableMemory.of(committed.state());
+        long usedMax = memory.usedBytes() + Machine.SLICE_ROW_BYTES;
         int count = 0;
-        while (count < next.entries().size() && copy != null) {
+        while (count < next.entries().size()
+                && copy != null
+                && memory.usedBytes() < usedMax
+                && (count == 0 || hasRoom())) {
             Entry entry = next.entries().get(count++);
             Payload decision = decide(entry, state);
             if (decision != null) {
@@ -143,7 +175,7 @@ final class DryRuns {
                 state.fold(new Entry(entry.id(), entry.timeMillis(), decision), null);
                 // The aborted fold may have modified the copy. An empty state can also have become mutable since.
                 if (mutable || !blueprint.codec().looksImmutable(state.state())) {
-                    copy = null;
+                    dropCopy();
                     tainted = state;
                 }
             }
@@ -179,7 +211,7 @@ final class DryRuns {
             Payload decision = rejects ? rejected(entry, state, failure) : null;
             if (decision == null) {
                 // The replicas stop at this entry, as they do without a dry run.
-                copy = null;
+                dropCopy();
             }
             return decision;
         }

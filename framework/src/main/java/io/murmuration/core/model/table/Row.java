@@ -32,7 +32,11 @@ public record Row(byte[] key, byte[] value) {
 
     /** The size of a row in a snapshot; 0 if it is deleted. */
     public static int size(byte[] key, byte[] value) {
-        return value.length == 0 ? 0 : LENGTHS_BYTES + key.length + value.length;
+        return size(key, value.length);
+    }
+
+    public static int size(byte[] key, int valueLength) {
+        return valueLength == 0 ? 0 : LENGTHS_BYTES + key.length + valueLength;
     }
 
     /** Returns the value of a row, or throws {@link Codec.CodecException} if it is too large. */

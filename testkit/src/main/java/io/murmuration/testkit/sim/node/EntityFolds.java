@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.machine.Action;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,11 @@ final class EntityFolds implements StateMachine.Observer {
     private @Nullable Object live;
 
     private @Nullable Object plain;
+    private @Nullable String lastKey;
+
+    /** Whether the node led at the last fold, and a fold had written its table. */
+    private boolean led;
+
     private int foldsOverBudget;
 
     EntityFolds(SimNode node) {
@@ -45,7 +52,7 @@ final class EntityFolds implements StateMachine.Observer {
     @Override
     @SuppressWarnings("ReferenceEquality") // comparing contents would read the table
     public void folded(Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
-        Object plainBefore = before == live && plain != null ? plain : node.detached(before);
+        Object plainBefore = plain != null && (before == live || isReused(before)) ? plain : node.detached(before);
         EntityState<?> after = entities(result.state());
         EntityTable table = entities(plainBefore).table();
         Object own = node.environment().unwrapped(command);
@@ -59,13 +66,38 @@ final class EntityFolds implements StateMachine.Observer {
             throw Invariant.SAME_STATE.violatedBy(node.name() + " counts " + after.size() + " entities at index "
                     + meta.index() + ", but has " + table.size() + ".");
         }
-        requireBounded(
-                meta.index(), Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
+        requireBounded(Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
+        lastKey = key;
+        led = node.leads() && Objects.requireNonNull(RowTable.of(after)).index() > 0;
         live = result.state();
         plain = EntityState.rewrapped(result.state(), after.with(table));
         Applied<?, ?> detached =
                 new Applied<>(plain, result.reply(), result.reason(), result.rejection(), result.actions());
         node.environment().observer().folded(node, command, meta, plainBefore, detached);
+    }
+
+    /**
+     * Whether a state is the result of the last fold's dry run. An observed machine folds again although it reuses
+     * that, so the two are compared here. The checkers compare replies, timers and effects.
+     */
+    private boolean isReused(Object state) {
+        RowTable refolded = Objects.requireNonNull(RowTable.of(Objects.requireNonNull(live)));
+        RowTable table = Objects.requireNonNull(RowTable.of(state));
+        if (!led || table.index() != refolded.index() || !Objects.equals(table.backing(), refolded.backing())) {
+            return false;
+        }
+        Object reused = node.disk().tables().inspect(() -> lastChange(state));
+        Object expected = lastChange(Objects.requireNonNull(plain));
+        if (!reused.equals(expected)) {
+            throw Invariant.SAME_STATE.violatedBy(node.name() + " has " + reused + " from the dry run of index "
+                    + table.index() + ", but folding again gives " + expected + ".");
+        }
+        return true;
+    }
+
+    private Object lastChange(Object state) {
+        return EntityState.rewrapped(
+                state, lastKey == null ? Optional.empty() : entities(state).find(lastKey));
     }
 
     private void requireOwnTimers(String key, List<Action> actions) {
@@ -78,22 +110,22 @@ final class EntityFolds implements StateMachine.Observer {
         }
     }
 
-    private void requireBounded(long index, RowTable before, RowTable after) {
+    private void requireBounded(RowTable before, RowTable after) {
         Backing disk = after.backing();
+        Machine<?> machine = node.machine();
+        long ahead = disk == null || machine == null
+                ? 0
+                : machine.appliedState().kept().earlierBytes();
+        if (ahead > node.environment().tables().shareMax() / 2) {
+            throw Invariant.TABLE_BOUNDED.violatedBy(node.name() + " has continued its dry runs with " + ahead
+                    + " bytes of results, which is more than half of its share of the heap.");
+        }
         long bytesMax = disk == null ? Long.MAX_VALUE : 2 * disk.changesBytesMax();
         if (before.trimmed().heapBytes() < bytesMax) {
             foldsOverBudget = 0;
-        } else if (after.heapBytes() > before.heapBytes()
-                && !isInsideNotedRange(index)
-                && ++foldsOverBudget > FOLDS_OVER_BUDGET_MAX) {
+        } else if (after.heapBytes() > before.heapBytes() && ++foldsOverBudget > FOLDS_OVER_BUDGET_MAX) {
             throw Invariant.TABLE_BOUNDED.violatedBy(node.name() + " keeps folding with " + after.heapBytes()
                     + " bytes of changes, although its share of the heap is " + bytesMax + ".");
         }
-    }
-
-    /** A replay takes no snapshot inside a range that it has yet to compare. An earlier process had the heap for it. */
-    private boolean isInsideNotedRange(long index) {
-        return node.disk().journal().metadata().results().ranges().stream()
-                .anyMatch(range -> range.first() < index && index <= range.last());
     }
 }

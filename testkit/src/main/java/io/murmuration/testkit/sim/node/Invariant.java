@@ -79,7 +79,8 @@ public enum Invariant {
     WAITERS_WAKE("A waiter sees every lasting change, even on a replica that is cut off, and is freed at its end."),
     TABLE_INTACT("A table of entities can be read and restarted from, unless a fault has corrupted it."),
     TABLE_REFILLS("A replica whose table is corrupt takes another member's state."),
-    TABLE_BOUNDED("Unwritten changes stay within their budget, and no table, cursor or checkpoint outlasts its use."),
+    TABLE_BOUNDED(
+            "Changes and dry runs stay within their budget, and no table, cursor or checkpoint outlasts its use."),
     AVAILABLE("A caller that reaches a connected, caught-up majority is answered within 10 election timeouts."),
     NO_PLANNED_OUTAGE("Planned work delays no caller on a ready node by more than two election timeouts."),
     CATCH_UP_WASTE("Without loss, a replica is sent at most 1.5 times the bytes that it lacks."),

@@ -64,11 +64,16 @@ public final class TableProfile {
     }
 
     private ChangesBudget newBudget(SimNode node) {
-        ChangesBudget budget = new ChangesBudget(changesBytes * (NEIGHBOURS + 1));
+        ChangesBudget budget = new ChangesBudget(changesBytes * (NEIGHBOURS + 1), changesBytes / 4);
         for (int count = 0; count < NEIGHBOURS && !calm; count++) {
             neighbours.add(SimTables.idle(node, budget));
         }
         return budget;
+    }
+
+    /** No replica has had a larger share of the heap so far. */
+    long shareMax() {
+        return calm ? changesBytes * (NEIGHBOURS + 1) : changesBytes;
     }
 
     int chunkBytes(int usual) {

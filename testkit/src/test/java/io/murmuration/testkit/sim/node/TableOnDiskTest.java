@@ -13,14 +13,17 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
+import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.apply.entities.EntityHash;
+import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
@@ -35,6 +38,7 @@ import io.murmuration.machine.spi.EntityState;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Rules of a Machine whose table is on a simulated disk, which a group that keeps receiving entries would hide. */
@@ -44,8 +48,12 @@ final class TableOnDiskTest {
 
     record Put(String key, int value) implements Command<Void> {}
 
+    private int folded;
     private final StateMachine<Entities<Integer>> folds = Entities.startingFrom(0, Put.class, Put::key)
-            .on(Put.class, (value, put, meta) -> Applied.of(put.value()))
+            .on(Put.class, (value, put, meta) -> {
+                folded++;
+                return Applied.of(put.value());
+            })
             .build();
     private final SimCodec codec = new SimCodec(null, List.of(), true);
     private boolean headsAreUnreadable;
@@ -66,12 +74,22 @@ final class TableOnDiskTest {
     };
 
     /** One change fills the heap for changes. */
-    private final TableSnapshots snapshots = new TableSnapshots(
-            new TableSnapshots.Settings(folds.initial(), codec, new ChangesBudget(2), 1 << 20, rows -> {}),
-            heads,
-            new SimDisk().tables().open());
+    private final ChangesBudget budget = new ChangesBudget(2);
+
+    private final TableSnapshots snapshots = replica(budget);
+
+    private TableSnapshots replica(ChangesBudget shared) {
+        return new TableSnapshots(
+                new TableSnapshots.Settings(folds.initial(), codec, shared, 1 << 20, rows -> {}),
+                heads,
+                new SimDisk().tables().open());
+    }
 
     private Machine<Entities<Integer>> machine() {
+        return machine(snapshots);
+    }
+
+    private Machine<Entities<Integer>> machine(TableSnapshots tables) {
         Blueprint<Entities<Integer>> blueprint =
                 new Blueprint<>("test", new Peer("n1", ID), folds, codec, MachineSettings.DEFAULT);
         Sessions.Table sessions =
@@ -79,7 +97,7 @@ final class TableOnDiskTest {
         Members members = Members.NONE.withFeatureLevel(FeatureLevel.LATEST);
         return Machine.restored(
                 blueprint,
-                new Image<>(EntryId.NONE, members, LogTime.START, 0, 0, sessions, snapshots.initial(folds.initial())));
+                new Image<>(EntryId.NONE, members, LogTime.START, 0, 0, sessions, tables.initial(folds.initial())));
     }
 
     private Entry put(long index, String key, int value) {
@@ -99,6 +117,120 @@ final class TableOnDiskTest {
         assertThat(machine.snapshotEnded(1, true)).contains(new Effect.Continue());
         machine.slice();
         assertThat(machine.state().find("b")).contains(2);
+    }
+
+    @Test
+    void aDryRunWaitsUntilEarlierResultsAreApplied() {
+        Machine<Entities<Integer>> machine = machine();
+        DryRunner leader = new DryRunner(machine);
+
+        assertThat(leader.request(false, put(1, "a", 1), put(2, "b", 2))).isEqualTo(1);
+        assertThat(leader.request(true, put(2, "b", 2))).isZero();
+        machine.committed(List.of(put(1, "a", 1)), true);
+
+        assertThat(leader.step()).isEqualTo(1);
+    }
+
+    @Test
+    void aLeaderFoldsEachCommandOnce() {
+        Machine<Entities<Integer>> machine = machine(replica(new ChangesBudget(1 << 20)));
+        Entry[] entries = {put(1, "a", 1), put(2, "b", 2), put(3, "a", 3)};
+
+        new DryRunner(machine).request(false, entries);
+        machine.committed(List.of(entries), true);
+
+        assertThat(folded).isEqualTo(3);
+        assertThat(machine.state().size()).isEqualTo(2);
+        assertThat(machine.state().find("a")).contains(3);
+    }
+
+    @Test
+    void aTableInTheHeapFoldsAgainWhatItHasNoRoomToKeep() {
+        Machine<Entities<Integer>> machine = machine(replica(null));
+        Entry[] entries = LongStream.rangeClosed(1, 2_000)
+                .mapToObj(index -> put(index, "a", (int) index))
+                .toArray(Entry[]::new);
+
+        assertThat(new DryRunner(machine).request(false, entries)).isEqualTo(2_000);
+        var effects = machine.committed(List.of(entries), true);
+        while (effects.contains(new Effect.Continue())) {
+            effects = machine.slice();
+        }
+
+        assertThat(folded).isStrictlyBetween(2_000, 4_000);
+        assertThat(machine.state().find("a")).contains(2_000);
+    }
+
+    @Test
+    void aDiscardedDryRunIsNotReused() {
+        Machine<Entities<Integer>> machine = machine(replica(new ChangesBudget(1 << 20)));
+        DryRunner leader = new DryRunner(machine);
+        leader.request(false, put(1, "a", 1), put(2, "a", 2));
+
+        leader.request(false, put(1, "a", 3));
+        machine.committed(List.of(put(1, "a", 3)), true);
+
+        assertThat(machine.state().find("a")).contains(3);
+    }
+
+    @Test
+    void aDryRunIsNotReusedForAnotherLeadersEntry() {
+        Machine<Entities<Integer>> machine = machine();
+        new DryRunner(machine).request(false, put(1, "a", 1));
+
+        machine.committed(List.of(new Entry(new EntryId(1, 2), 0, put(1, "a", 2).payload())), false);
+
+        assertThat(machine.state().find("a")).contains(2);
+    }
+
+    @Test
+    void dryRunsWaitWhileThoseOfOtherGroupsExceedTheirShares() {
+        Machine<Entities<Integer>> machine = machine();
+        DryRunner first = new DryRunner(machine);
+        DryRunner third = new DryRunner(machine(replica(budget)));
+        first.request(false, put(1, "a", 1));
+        new DryRunner(machine(replica(budget))).request(false, put(1, "a", 1));
+
+        assertThat(third.request(false, put(1, "a", 1))).isZero();
+        machine.committed(List.of(put(1, "a", 1)), true);
+        first.step();
+
+        assertThat(third.step()).isEqualTo(1);
+    }
+
+    @Test
+    void foldsWaitWhileOtherGroupsExceedTheirShares() {
+        var machines = List.of(machine(), machine(replica(budget)), machine(replica(budget)));
+        for (Machine<?> machine : machines) {
+            assertThat(machine.committed(List.of(put(1, "a", 1)), false)).doesNotContain(new Effect.Continue());
+            TableMemory.of(machine.state()).exceeds(TableMemory.Use.CHANGES, machine.excessBytes());
+        }
+        assertThat(machines).extracting(machine -> machine.applied().index()).containsExactly(1L, 1L, 0L);
+
+        snapshots.close();
+        machines.get(2).slice();
+
+        assertThat(machines.get(2).state().find("a")).contains(1);
+    }
+
+    @Test
+    void aCheckedReplayStaysWithinASmallerShareWithoutASnapshot() {
+        List<Entry> entries = List.of(put(1, "a", 1), put(2, "b", 2), put(3, "c", 3));
+        Machine<Entities<Integer>> earlier = machine(replica(null));
+        ResultTracker results = ResultTracker.attach(earlier, codec.digests(), NotedResults.NONE, List.of());
+        earlier.committed(entries, false);
+        Machine<Entities<Integer>> machine = machine();
+        ResultTracker.attach(
+                machine,
+                codec.digests(),
+                new NotedResults(List.of(results.take().results()), List.of()),
+                List.of());
+
+        assertThat(machine.committed(entries.subList(0, 2), false)).noneMatch(Effect.Take.class::isInstance);
+        assertThat(machine.appliedState().table().heapBytes()).isZero();
+
+        assertThat(machine.committed(entries.subList(2, 3), false)).anyMatch(Effect.Take.class::isInstance);
+        assertThat(machine.state().find("a")).contains(1);
     }
 
     @Test

@@ -1,0 +1,74 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.apply.entities.Backing;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.EntryId;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The results of a leader's dry runs of entities, until their entries are applied. They include all that the dry runs'
+ * table holds beyond the applied one, so one limit bounds both. At that limit, dry runs wait if the table is on disk.
+ * Otherwise they continue, and their entries are folded again. Not thread-safe.
+ */
+public final class KeptFolds {
+    /** The limit for a table in the heap. */
+    private static final long HEAP_TABLE_BYTES_MAX = 512 << 10;
+
+    private final AppliedState<?> committed;
+    private final ArrayDeque<KeptFold> folds = new ArrayDeque<>(0);
+    private long bytes;
+    private boolean reusable = true;
+
+    KeptFolds(AppliedState<?> committed) {
+        this.committed = committed;
+    }
+
+    private @Nullable Backing disk() {
+        RowTable table = committed.table();
+        return table == null ? null : table.backing();
+    }
+
+    /** A state that later dry runs may modify is not {@code shareable}, so its results are only counted. */
+    void add(KeptFold fold, boolean shareable) {
+        reusable &= shareable;
+        if (bytes < HEAP_TABLE_BYTES_MAX || disk() != null) {
+            folds.add(fold);
+            bytes += fold.bytes();
+        }
+    }
+
+    /** Removes the results up to an entry, and returns its own if that can be used. */
+    @Nullable
+    KeptFold take(EntryId id) {
+        KeptFold last = null;
+        while (!folds.isEmpty() && folds.element().meta().index() <= id.index()) {
+            last = folds.remove();
+            bytes -= last.bytes();
+        }
+        return reusable
+                        && last != null
+                        && last.meta().index() == id.index()
+                        && last.meta().term() == id.term()
+                ? last
+                : null;
+    }
+
+    /** Must be called before any other command can get the index and term of a kept result. */
+    public void clear() {
+        folds.clear();
+        bytes = 0;
+        reusable = true;
+    }
+
+    /** By how much the results for a table on disk exceed their limit. Dry runs wait while it is positive. */
+    public long excessBytes() {
+        Backing disk = disk();
+        return disk == null ? 0 : bytes - disk.changesBytesMax();
+    }
+
+    /** The size of all results but the newest, which alone may exceed the limit. */
+    public long earlierBytes() {
+        return folds.isEmpty() ? 0 : bytes - folds.getLast().bytes();
+    }
+}

@@ -1,0 +1,76 @@
+package io.murmuration.actor.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.actor.GatewayMessage;
+import io.murmuration.actor.MachineActivity;
+import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.core.apply.entities.Backing;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.entities.TableMemory;
+import io.murmuration.core.model.Codec;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class ReadBatchTest {
+    record Put(String key) implements Command<Integer> {}
+
+    private final List<Object> events = new ArrayList<>();
+    private long used;
+
+    private static <T> T fake(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private Object stateOnDisk() {
+        TableMemory memory = new TableMemory() {
+            @Override
+            public long usedBytes() {
+                return used;
+            }
+        };
+        return RowTable.empty(fake(Codec.class, (self, isImmutable, value) -> true), 0)
+                .movedTo(fake(Backing.class, (self, method, none) -> memory))
+                .placedIn(Entities.startingFrom(0, Put.class, Put::key)
+                        .fold(Put.class, (value, put) -> 1)
+                        .build()
+                        .initial());
+    }
+
+    private ReadBatch.Numbered read(long number, int bytes) {
+        GatewayMessage.Read read = new GatewayMessage.Read(
+                (state, index) -> {
+                    used += bytes;
+                    return events.add(number);
+                },
+                true,
+                0,
+                1,
+                new PendingResult());
+        return new ReadBatch.Numbered(number, new PendingRead(read, null));
+    }
+
+    @Test
+    void theResultOfALargeEntityIsReleasedBeforeTheNextRead() {
+        GatewayMessage done = new GatewayMessage.Flush();
+        ReadBatch batch = new ReadBatch(
+                new ArrayDeque<>(List.of(read(1, 10), read(2, 1 << 20), read(3, 10))),
+                new MachineActivity(() -> 0),
+                new CompletionDispatcher(task -> events.add("callers")),
+                fake(GatewayPort.class, (self, tell, message) -> events.add(message[0])),
+                done);
+
+        batch.read(stateOnDisk(), 1);
+
+        assertThat(events)
+                .containsExactly(
+                        1L, 2L, "callers", new GatewayDriver.ReadsAnswered(List.of(1L, 2L)), 3L, "callers", done);
+    }
+}
