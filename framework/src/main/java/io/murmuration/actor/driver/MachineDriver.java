@@ -124,6 +124,9 @@ public final class MachineDriver implements Port {
         tables.begin(wake);
         try {
             handle(message);
+            if (tables.waits(TableMemory.Use.CHANGES) || tables.waits(TableMemory.Use.DRY_RUNS)) {
+                timer.ensure(tables.expireOthers(host.nanos()));
+            }
         } finally {
             tables.end();
         }

@@ -1,6 +1,7 @@
 package io.murmuration.actor.table;
 
 import io.murmuration.core.apply.entities.TableMemory;
+import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,11 @@ public final class ChangesBudget {
         @Override
         public boolean waits(Use use) {
             return claim(use).waits();
+        }
+
+        @Override
+        public long expireOthers(long now) {
+            return Deadline.earlier(changes.expireOthers(now), dryRuns.expireOthers(now));
         }
 
         @Override

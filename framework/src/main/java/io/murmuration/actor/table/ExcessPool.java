@@ -1,20 +1,32 @@
 package io.murmuration.actor.table;
 
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
  * Limits the bytes by which the replicas of a node together exceed their shares. While it is full, replicas wait in
- * order of arrival. A replica counts for half of it at most, so one that hangs does not stop the others. Thread-safe.
+ * order of arrival. A replica counts for half of it at most, so one that hangs does not stop the others. If several
+ * hang, one after the other ceases to count. Thread-safe.
  */
 final class ExcessPool {
+    /** How long the waiting replicas may stand still before the oldest claim ceases to count. */
+    static final long PATIENCE_NANOS = 2_000_000_000L;
+
     private final long claimMax;
     private final LongSupplier expectedBytes;
     private final Queue<Claim> waiting = new ArrayDeque<>();
+
+    /** The claims that count, in the order of their last change. */
+    private final Set<Claim> holders = new LinkedHashSet<>();
+
     private long claimed;
+    private long overdueAt = Deadline.NEVER;
 
     /** True whenever a replica waits. */
     private volatile boolean full;
@@ -70,6 +82,28 @@ final class ExcessPool {
             return waits;
         }
 
+        /** Returns when to call it again, or {@link Deadline#NEVER} if this replica does not wait. */
+        long expireOthers(long now) {
+            if (!waits) {
+                return Deadline.NEVER;
+            }
+            List<Claim> admitted = List.of();
+            long next;
+            synchronized (ExcessPool.this) {
+                if (Deadline.due(overdueAt, now)) {
+                    overdueAt = Deadline.NEVER;
+                    holders.iterator().next().uncount();
+                    admitted = admitWaiting();
+                }
+                if (waits && overdueAt == Deadline.NEVER) {
+                    overdueAt = Deadline.after(now, PATIENCE_NANOS);
+                }
+                next = waits ? overdueAt : Deadline.NEVER;
+            }
+            admitted.forEach(each -> each.wake.run());
+            return next;
+        }
+
         void exceeds(long bytes) {
             if (bytes != excess) {
                 change(() -> excess = bytes);
@@ -79,6 +113,7 @@ final class ExcessPool {
         void close() {
             change(() -> {
                 closed = true;
+                waits = false;
                 waiting.remove(this);
             });
         }
@@ -87,25 +122,44 @@ final class ExcessPool {
             return closed ? 0 : Math.min(claimMax, Math.max(excess, reserved));
         }
 
+        private void uncount() {
+            if (holders.remove(this)) {
+                claimed -= bytes();
+            }
+        }
+
         private void recount(Runnable update) {
-            claimed -= bytes();
+            uncount();
             update.run();
-            claimed += bytes();
+            if (bytes() > 0) {
+                holders.add(this);
+                claimed += bytes();
+            }
         }
 
         private void change(Runnable update) {
-            List<Claim> admitted = new ArrayList<>(0);
+            List<Claim> admitted;
             synchronized (ExcessPool.this) {
                 recount(update);
-                while (claimed < 2 * claimMax && !waiting.isEmpty()) {
-                    Claim next = waiting.remove();
-                    next.waits = false;
-                    next.recount(() -> next.reserved = Math.max(1, expectedBytes.getAsLong()));
-                    admitted.add(next);
-                }
-                full = claimed >= 2 * claimMax;
+                admitted = admitWaiting();
             }
             admitted.forEach(each -> each.wake.run());
         }
+    }
+
+    /** Needs the lock. The caller wakes the returned replicas after releasing it. */
+    private List<Claim> admitWaiting() {
+        List<Claim> admitted = new ArrayList<>(0);
+        while (claimed < 2 * claimMax && !waiting.isEmpty()) {
+            Claim next = waiting.remove();
+            next.waits = false;
+            next.recount(() -> next.reserved = Math.max(1, expectedBytes.getAsLong()));
+            admitted.add(next);
+        }
+        full = claimed >= 2 * claimMax;
+        if (!admitted.isEmpty() || waiting.isEmpty()) {
+            overdueAt = Deadline.NEVER;
+        }
+        return admitted;
     }
 }

@@ -227,7 +227,8 @@ final class TransferCoordinator {
             Peer ahead =
                     SuccessorRule.appliedMore(state.stalls.applied(), heard).orElse(null);
             reportStuck("This node has applied no command for " + millis(StallDetector.STALL_TIMEOUTS)
-                    + " ms. Check whether its fold or a query hangs. " + whoTakesOver(ahead));
+                    + " ms. Check whether its fold or a query hangs, or its entities wait for memory. "
+                    + whoTakesOver(ahead));
             if (ahead != null) {
                 state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
                 choose(ahead, now);

@@ -57,6 +57,18 @@ final class ExcessPoolTest {
     }
 
     @Test
+    void anExpiredClaimFreesItsRoomOnlyOnce() {
+        fill();
+        long due = c.expireOthers(0);
+
+        c.expireOthers(due);
+        assertThat(d.expireOthers(due)).isEqualTo(due + ExcessPool.PATIENCE_NANOS);
+        a.exceeds(0);
+
+        assertThat(woken).containsExactly("c");
+    }
+
+    @Test
     void aStoppedReplicaNeitherHoldsRoomNorWaits() {
         fill();
 

@@ -191,8 +191,7 @@ final class EntityMutants {
                         .caughtByUnitTest(TEST + "dryRunsWaitWhileThoseOfOtherGroupsExceedTheirShares"),
                 Mutant.of("excess never released", SOURCE, "the shards of a node stop folding")
                         .patch("actor/table/ExcessPool.java", "if (bytes != excess)", "if (bytes > excess)")
-                        .withShardedEntities("LOSS")
-                        .caughtBy("LIVENESS"));
+                        .caughtByUnitTest(TEST + "dryRunsWaitWhileThoseOfOtherGroupsExceedTheirShares"));
     }
 
     static List<Mutant> reuse() {

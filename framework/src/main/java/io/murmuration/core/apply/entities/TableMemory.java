@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.entities;
 
+import io.murmuration.core.model.time.Deadline;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,11 @@ public interface TableMemory {
     /** Whether the replica waits to be admitted. */
     default boolean waits(Use use) {
         return false;
+    }
+
+    /** Stops counting the excess of a replica that has kept this one waiting too long. Returns when to call again. */
+    default long expireOthers(long now) {
+        return Deadline.NEVER;
     }
 
     /** Reports how far the replica exceeds its share. It must free that without being admitted again for this use. */

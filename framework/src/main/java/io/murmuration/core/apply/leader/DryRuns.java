@@ -133,6 +133,10 @@ final class DryRuns {
         if (copy != null && copy.state != null && copy.state.applied().index() != next.previous()) {
             dropCopy();
         }
+        if (committed.applied().index() > next.previous()) {
+            // Log has given up on a request that waited. The disk may now be ahead of the copy's table.
+            dropCopy();
+        }
         if (copy != null) {
             if (!hasRoom()) {
                 return;

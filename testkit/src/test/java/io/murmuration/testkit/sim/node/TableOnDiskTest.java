@@ -35,6 +35,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.EntityState;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -196,6 +197,37 @@ final class TableOnDiskTest {
         first.step();
 
         assertThat(third.step()).isEqualTo(1);
+    }
+
+    @Test
+    void aWaitingDryRunThatTheLogHasOvertakenIsNotRun() {
+        Machine<Entities<Integer>> machine = machine();
+        DryRunner leader = new DryRunner(machine);
+        leader.request(false, put(1, "a", 1));
+        assertThat(leader.request(true, put(2, "b", 2))).isZero();
+
+        // The second entry stands for a migration, which is logged without a dry run.
+        for (Entry entry : List.of(put(1, "a", 1), put(2, "c", 3))) {
+            machine.committed(List.of(entry), true);
+            snapshots.encode(machine.appliedState().image());
+            machine.snapshotEnded(entry.index(), true);
+        }
+
+        assertThat(leader.step()).isZero();
+        assertThat(leader.request(false, put(3, "b", 2))).isEqualTo(1);
+    }
+
+    @Test
+    void groupsWhoseSnapshotsHangOnlyDelayAnother() {
+        var machines = List.of(machine(), machine(replica(budget)), machine(replica(budget)));
+        List<LoneMachine> hosts = machines.stream().map(LoneMachine::new).toList();
+        hosts.forEach(host -> host.commit(put(1, "a", 1)));
+
+        hosts.get(2).runUntil(Duration.ofSeconds(1));
+        assertThat(machines.get(2).state().find("a")).isEmpty();
+
+        hosts.get(2).runUntil(Duration.ofSeconds(2));
+        assertThat(machines.get(2).state().find("a")).contains(1);
     }
 
     @Test
