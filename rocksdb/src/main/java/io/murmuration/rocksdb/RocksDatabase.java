@@ -7,6 +7,7 @@ import io.murmuration.core.model.table.TableFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -21,13 +22,21 @@ import org.rocksdb.WriteOptions;
 
 /** One table in RocksDB. The Raft log takes the place of its write-ahead log. */
 final class RocksDatabase implements TableEngine.Database {
+    /** The end of an empty range that no row follows. Keys above it are still found. */
+    private static final byte[] FAR_END = {-1, -1};
+
     private final RocksDB db;
+    private final OpenFiles files;
+    private final long slowStepNanos;
+    private final EmptyRanges empty = new EmptyRanges();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
     /** A scan of the whole table must not evict the entities that are in use. */
     private final ReadOptions scanning = new ReadOptions().setFillCache(false);
 
-    RocksDatabase(RocksDB db) {
+    RocksDatabase(RocksDB db, OpenFiles files, long slowStepNanos) {
+        this.files = files;
+        this.slowStepNanos = slowStepNanos;
         this.db = db;
     }
 
@@ -64,38 +73,67 @@ final class RocksDatabase implements TableEngine.Database {
 
     @Override
     public RowCursor cursor(byte[] from) {
-        RocksIterator iterator = from.length == 0 ? db.newIterator(scanning) : db.newIterator();
-        return new RowCursor() {
-            private boolean begun;
+        synchronized (empty) {
+            return new Cursor(from.length == 0 ? db.newIterator(scanning) : db.newIterator(), empty.view(), from);
+        }
+    }
 
-            @Override
-            public @Nullable Row next() {
-                if (!begun) {
-                    iterator.seek(from);
-                    begun = true;
-                } else if (iterator.isValid()) {
-                    iterator.next();
-                }
-                if (iterator.isValid()) {
-                    return new Row(iterator.key(), iterator.value());
-                }
-                try {
-                    iterator.status();
-                    return null;
-                } catch (RocksDBException e) {
-                    throw readFailure(e);
-                }
-            }
+    private final class Cursor implements RowCursor {
+        private final RocksIterator iterator;
+        private final EmptyRanges.View ranges;
+        private boolean begun;
 
-            @Override
-            public void close() {
-                iterator.close();
+        /** The lowest key that the next row can have. */
+        private byte[] position;
+
+        Cursor(RocksIterator iterator, EmptyRanges.View ranges, byte[] from) {
+            this.iterator = iterator;
+            this.ranges = ranges;
+            this.position = from;
+        }
+
+        @Override
+        public @Nullable Row next() {
+            long start = System.nanoTime();
+            byte[] key = advance();
+            if (System.nanoTime() - start >= slowStepNanos) {
+                ranges.foundEmpty(position, key == null ? FAR_END : key);
             }
-        };
+            if (key == null) {
+                return null;
+            }
+            position = Arrays.copyOf(key, key.length + 1);
+            return new Row(key, iterator.value());
+        }
+
+        private byte @Nullable [] advance() {
+            byte[] end = ranges.endOf(position);
+            if (end != null || !begun) {
+                iterator.seek(end == null ? position : end);
+                begun = true;
+            } else if (iterator.isValid()) {
+                iterator.next();
+            }
+            if (iterator.isValid()) {
+                return iterator.key();
+            }
+            try {
+                iterator.status();
+                return null;
+            } catch (RocksDBException e) {
+                throw readFailure(e);
+            }
+        }
+
+        @Override
+        public void close() {
+            iterator.close();
+        }
     }
 
     @Override
     public void write(List<Row> rows) {
+        empty.beginWrite(rows);
         try (WriteBatch batch = new WriteBatch()) {
             for (Row row : rows) {
                 if (row.isDeleted()) {
@@ -107,6 +145,8 @@ final class RocksDatabase implements TableEngine.Database {
             db.write(unlogged, batch);
         } catch (RocksDBException e) {
             throw failure(e);
+        } finally {
+            empty.endWrite();
         }
     }
 
@@ -132,6 +172,7 @@ final class RocksDatabase implements TableEngine.Database {
 
     @Override
     public void close() {
+        files.remove(db);
         db.close();
         unlogged.close();
         scanning.close();

@@ -8,11 +8,13 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DataBlockIndexType;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -20,6 +22,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Statistics;
 import org.rocksdb.StatsLevel;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.TickerType;
 import org.rocksdb.WriteBufferManager;
 
@@ -34,12 +37,25 @@ public final class RocksDbEngine implements TableEngine {
     /** Keeps indices and filters in the cache while rows pass through it. */
     private static final double INDEX_SHARE = 0.5;
 
+    /**
+     * A file with this many deletions close together is compacted at once, because every scan steps over each of them.
+     * With fewer, each snapshot of a queue would rewrite the files below it.
+     */
+    private static final long DELETIONS_MAX = 16_384;
+
+    /** A step of a scan that takes this long has probably passed hundreds of deleted keys. */
+    private static final long SLOW_STEP_NANOS = 200_000;
+
+    private final OpenFiles files;
+    private final long slowStepNanos;
     private final LRUCache cache;
     private final WriteBufferManager writeBuffers;
     private final BloomFilter filter;
+    private final TablePropertiesCollectorFactory deletions;
     private final Statistics statistics;
     private final Options creating;
     private final Options opening;
+    private final Options reading;
     private boolean closed;
 
     /**
@@ -48,24 +64,36 @@ public final class RocksDbEngine implements TableEngine {
      * @param memoryBytes the size of the cache
      */
     public RocksDbEngine(long memoryBytes) {
+        this(memoryBytes, OpenFiles.ofProcess(), SLOW_STEP_NANOS);
+    }
+
+    RocksDbEngine(long memoryBytes, OpenFiles files, long slowStepNanos) {
+        this.files = files;
+        this.slowStepNanos = slowStepNanos;
         RocksDB.loadLibrary();
         // A write buffer is charged in pieces of 256 KiB, one of which would fill a part of a small cache.
         int partBits = memoryBytes < 64 * MIB ? 0 : 3;
         cache = new LRUCache(memoryBytes, partBits, false, INDEX_SHARE);
         writeBuffers = new WriteBufferManager(memoryBytes / 2, cache);
         filter = new BloomFilter(FILTER_BITS_PER_KEY);
+        deletions = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                2 * DELETIONS_MAX, DELETIONS_MAX, 0);
         statistics = new Statistics();
         statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
         creating = options(memoryBytes).setCreateIfMissing(true).setErrorIfExists(true);
         opening = options(memoryBytes);
+        reading = options(memoryBytes).setMaxOpenFiles(OpenFiles.SHARE_MIN);
     }
 
     private Options options(long memoryBytes) {
-        return new Options()
+        Options options = new Options()
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setBlockCache(cache)
                         .setFilterPolicy(filter)
                         .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
+                        // A miss then reads one block of a file's index or filter, instead of all of it.
+                        .setIndexType(IndexType.kTwoLevelIndexSearch)
+                        .setPartitionFilters(true)
                         // Every read consults all files of level 0.
                         .setPinL0FilterAndIndexBlocksInCache(true)
                         .setCacheIndexAndFilterBlocks(true)
@@ -76,7 +104,9 @@ public final class RocksDbEngine implements TableEngine {
                 // Every snapshot adds a small file. Merging more of them at once rewrites the rest less often.
                 .setLevel0FileNumCompactionTrigger(8)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors() / 2))
-                .setMaxOpenFiles(512)
+                .setMaxOpenFiles(OpenFiles.SHARE_MAX)
+                // Each part of the cache of open files would round its share up.
+                .setTableCacheNumshardbits(0)
                 // Every checkpoint copies the manifest.
                 .setMaxManifestFileSize(MIB / 4)
                 .setAllowFAllocate(false)
@@ -87,12 +117,14 @@ public final class RocksDbEngine implements TableEngine {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(MIB)
                 .setKeepLogFileNum(2);
+        options.setTablePropertiesCollectorFactory(List.of(deletions));
+        return options;
     }
 
     @Override
     public Database create(Path directory) {
         try {
-            return new RocksDatabase(RocksDB.open(creating, directory.toString()));
+            return counted(RocksDB.open(creating, directory.toString()));
         } catch (RocksDBException e) {
             throw RocksDatabase.failure(e);
         }
@@ -108,10 +140,17 @@ public final class RocksDbEngine implements TableEngine {
         }
         try {
             String path = directory.toString();
-            return new RocksDatabase(writable ? RocksDB.open(opening, path) : RocksDB.openReadOnly(opening, path));
+            return writable
+                    ? counted(RocksDB.open(opening, path))
+                    : new RocksDatabase(RocksDB.openReadOnly(reading, path), files, slowStepNanos);
         } catch (RocksDBException e) {
             throw RocksDatabase.failure(e);
         }
+    }
+
+    private Database counted(RocksDB database) {
+        files.add(database);
+        return new RocksDatabase(database, files, slowStepNanos);
     }
 
     /** RocksDB never modifies a table file, so those are linked. */
@@ -151,7 +190,9 @@ public final class RocksDbEngine implements TableEngine {
         closed = true;
         creating.close();
         opening.close();
+        reading.close();
         statistics.close();
+        deletions.close();
         filter.close();
         writeBuffers.close();
         cache.close();

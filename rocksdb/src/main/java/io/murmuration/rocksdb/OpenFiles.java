@@ -1,0 +1,59 @@
+package io.murmuration.rocksdb;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.HashMap;
+import java.util.Map;
+import org.rocksdb.MutableDBOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Divides the files that the tables of a node may keep open among them. Thread-safe. */
+final class OpenFiles {
+    /** RocksDB's own minimum. */
+    static final int SHARE_MIN = 20;
+
+    static final int SHARE_MAX = 512;
+
+    /** Each open file also takes native memory. */
+    private static final int TOTAL_MAX = 8_192;
+
+    private final int total;
+    private final Map<RocksDB, Integer> shares = new HashMap<>();
+
+    OpenFiles(int total) {
+        this.total = total;
+    }
+
+    /** Leaves three quarters of the process's file descriptors to the journal and the sockets. */
+    static OpenFiles ofProcess() {
+        boolean known = ModuleLayer.boot().findModule("jdk.management").isPresent();
+        return new OpenFiles(
+                known && ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                        ? (int) Math.min(TOTAL_MAX, unix.getMaxFileDescriptorCount() / 4)
+                        : TOTAL_MAX);
+    }
+
+    /** Adds a database that was opened with the largest share. Shares are powers of two, so that they rarely change. */
+    synchronized void add(RocksDB database) {
+        shares.put(database, SHARE_MAX);
+        int share = Math.max(SHARE_MIN, Math.min(SHARE_MAX, Integer.highestOneBit(total / shares.size())));
+        shares.replaceAll((each, before) -> before == share || limit(each, share) ? share : before);
+    }
+
+    /** Must be called before the database is closed. */
+    synchronized void remove(RocksDB database) {
+        shares.remove(database);
+    }
+
+    private static boolean limit(RocksDB database, int share) {
+        try {
+            database.setDBOptions(
+                    MutableDBOptions.builder().setMaxOpenFiles(share).build());
+            return true;
+        } catch (RocksDBException unwritable) {
+            // That table's own next write reports its disk.
+            return false;
+        }
+    }
+}
