@@ -117,7 +117,8 @@ public final class CompletionDispatcher {
                 if (offLoop && i + 1 < all.size()) {
                     onStall();
                 }
-                all.get(i).run();
+                // Replaced, because a completion holds its reply, and all of them together may not fit in the heap.
+                all.set(i, () -> {}).run();
             }
         }
 

@@ -22,19 +22,25 @@ final class CallerWaiter extends Waiter {
     private static final long OFFER_COST_NANOS = 1_500;
 
     private final WaitDriver driver;
-    private final GatewayMessage.Await call;
-    private final CompletableFuture<Object> result;
+    private final @Nullable Predicate<Object> condition;
+    private final @Nullable String version;
+    private final long timeoutMillis;
     private final AtomicBoolean left = new AtomicBoolean();
 
     /** The latest answer, from its arrival until the condition has refused it. */
     private final AtomicReference<@Nullable Answer> untested = new AtomicReference<>();
+
+    /** Replaced once it has its copy of an answer, because the Gateway keeps this waiter a little longer. */
+    private volatile CompletableFuture<Object> result;
 
     private boolean answered;
 
     CallerWaiter(WaitDriver driver, GatewayMessage.Await call) {
         super(call.query(), call.deadline(), call.version() != null, false);
         this.driver = driver;
-        this.call = call;
+        this.condition = call.condition();
+        this.version = call.version();
+        this.timeoutMillis = (call.deadline() - call.askedAt()) / 1_000_000;
         this.result = call.outcome().stage().toCompletableFuture();
     }
 
@@ -52,7 +58,7 @@ final class CallerWaiter extends Waiter {
     @Override
     protected void offer(Answer answer, long index) {
         answered = true;
-        boolean known = answer instanceof Answer.Value && answer.version().equals(call.version());
+        boolean known = answer instanceof Answer.Value && answer.version().equals(version);
         if (!known && untested.getAndSet(answer) == null) {
             driver.runUserCode(this::testLatest);
         }
@@ -79,7 +85,6 @@ final class CallerWaiter extends Waiter {
         }
         long began = driver.nanos();
         Object value = driver.answers().owned((Answer.Value) answer);
-        Predicate<Object> condition = call.condition();
         if (condition != null && !condition.test(value)) {
             driver.spent(driver.nanos() - began + OFFER_COST_NANOS);
             return false;
@@ -87,12 +92,13 @@ final class CallerWaiter extends Waiter {
         // First, so that a continuation that waits again finds the place free.
         leave();
         result.complete(condition != null ? value : new Versioned<>(value, answer.version()));
+        result = CompletableFuture.completedFuture(true);
         return true;
     }
 
     @Override
     protected void expire() {
-        if (call.condition() == null && untested.get() != null) {
+        if (condition == null && untested.get() != null) {
             return; // That answer has come in time, and is about to end the wait.
         }
         left.set(true);
@@ -105,8 +111,8 @@ final class CallerWaiter extends Waiter {
                 Locale.ROOT,
                 "The answer to a query of group %s was not seen to %s within %,d ms.",
                 driver.group(),
-                call.condition() == null ? "change" : "satisfy the condition",
-                timeoutMillis()));
+                condition == null ? "change" : "satisfy the condition",
+                timeoutMillis));
     }
 
     private Exception unread() {
@@ -115,11 +121,7 @@ final class CallerWaiter extends Waiter {
                 "No member of group %s answered a waiting query within %,d ms, not even once. Retry, or allow more"
                         + " time. If this persists, call explain() on the members.",
                 driver.group(),
-                timeoutMillis()));
-    }
-
-    private long timeoutMillis() {
-        return (call.deadline() - call.askedAt()) / 1_000_000;
+                timeoutMillis));
     }
 
     @Override
