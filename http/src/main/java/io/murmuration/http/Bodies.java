@@ -5,10 +5,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.MediaType;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** Receives JSON bodies, within a size and a time. */
@@ -16,11 +18,16 @@ final class Bodies {
     private static final long TIMEOUT_MILLIS = 10_000;
     private static final long SKIP_MILLIS = 500;
 
+    /** A command is held as JSON, as an object and in its stored form. */
+    private static final int COPIES = 3;
+
+    private final BodyBudget budget;
     private final ActorSystem system;
     private final int bytesMax;
 
     Bodies(ActorSystem system, int bytesMax) {
         this.system = system;
+        this.budget = BodyBudget.of(system);
         this.bytesMax = bytesMax;
     }
 
@@ -41,23 +48,38 @@ final class Bodies {
         return type.isApplication() && type.subType().equals("json");
     }
 
-    /** The stage fails only with a {@link Refusal}. */
-    CompletionStage<ByteString> receive(HttpEntity body) {
+    /** Counts a large body until the request has {@code finished}. The stage fails only with a {@link Refusal}. */
+    CompletionStage<ByteString> receive(HttpRequest request, CompletionStage<?> finished) {
+        HttpEntity body = request.entity();
+        Reservation reserved = new Reservation(finished);
+        try {
+            reserved.growTo(body.getContentLengthOption().orElse(0));
+        } catch (Refusal full) {
+            return skip(request).thenCompose(skipped -> CompletableFuture.failedFuture(full));
+        }
         if (body instanceof HttpEntity.Strict strict) {
             return CompletableFuture.completedFuture(strict.getData());
         }
-        return body.withSizeLimit(bytesMax).toStrict(TIMEOUT_MILLIS, system).handle((strict, failure) -> {
-            if (failure == null) {
-                return strict.getData();
-            }
-            Throwable cause = Failures.cause(failure);
-            if (cause instanceof EntityStreamSizeException) {
-                throw tooLarge();
-            }
-            throw cause instanceof TimeoutException
-                    ? new Refusal(Problem.Code.SLOW_BODY, "The body did not arrive in " + TIMEOUT_MILLIS / 1000 + " s.")
-                    : new Refusal(Problem.Code.INVALID, "The body is truncated, or its chunks are malformed.");
-        });
+        Source<ByteString, ?> pieces =
+                body.withSizeLimit(bytesMax).getDataBytes().map(reserved::arrived);
+        return HttpEntities.createChunked(body.getContentType(), pieces)
+                .toStrict(TIMEOUT_MILLIS, system)
+                .handle((strict, failure) -> {
+                    if (failure == null) {
+                        return strict.getData();
+                    }
+                    Throwable cause = Failures.cause(failure);
+                    if (cause instanceof Refusal full) {
+                        throw full;
+                    } else if (cause instanceof EntityStreamSizeException) {
+                        throw tooLarge();
+                    }
+                    throw cause instanceof TimeoutException
+                            ? new Refusal(
+                                    Problem.Code.SLOW_BODY,
+                                    "The body did not arrive in " + TIMEOUT_MILLIS / 1000 + " s.")
+                            : new Refusal(Problem.Code.INVALID, "The body is truncated, or its chunks are malformed.");
+                });
     }
 
     /**
@@ -81,5 +103,31 @@ final class Bodies {
         return new Refusal(
                 Problem.Code.TOO_LARGE,
                 "The body exceeds murmuration.http.body-bytes-max (" + bytesMax + " bytes). Send less at a time.");
+    }
+
+    /** What one body has taken of the budget. One without a stated length takes more as it arrives. */
+    private final class Reservation {
+        private final CompletionStage<?> finished;
+        private long counted = BodyBudget.SMALL_BYTES;
+        private long received;
+
+        Reservation(CompletionStage<?> finished) {
+            this.finished = finished;
+        }
+
+        ByteString arrived(ByteString piece) {
+            received += piece.size();
+            growTo(received);
+            return piece;
+        }
+
+        void growTo(long size) {
+            if (size > counted) {
+                long more = Math.max(size - counted, BodyBudget.SMALL_BYTES);
+                budget.reserve(COPIES * more);
+                counted += more;
+                var unused = finished.thenRun(() -> budget.release(COPIES * more));
+            }
+        }
     }
 }

@@ -7,25 +7,22 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.headers.TimeoutAccess;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +50,7 @@ final class Endpoint {
     private final Cors cors;
     private final Admission admission;
     private final Bodies bodies;
+    private final Responses responses;
     private final Failures failures;
     private final DocsPage docs;
     private final RequestObservations observations;
@@ -71,6 +69,7 @@ final class Endpoint {
         cors = new Cors(api.settings());
         admission = new Admission(api.settings());
         bodies = new Bodies(api.system(), api.settings().bodyBytesMax());
+        responses = new Responses(BodyBudget.of(api.system()));
         failures = new Failures(api.client().group());
         docs = new DocsPage(api);
         observations = new RequestObservations(api);
@@ -167,13 +166,22 @@ final class Endpoint {
             Connection.interruptOnClose(request, exchange);
         }
         CompletionStage<Object> accepted =
-                receive(request, operation, parameters).thenApply(value -> accept(caller, operation, value));
+                receive(request, operation, parameters, exchange).thenApply(value -> accept(caller, operation, value));
         if (target.events()) {
-            new EventStream(api, operation, exchange, failures, request).start(accepted);
+            new EventStream(api, operation, exchange, responses, failures, request).start(accepted);
         } else {
-            // Not on the threads that complete the group's calls, because a reply can be large.
-            var unused = accepted.thenCompose(value -> operation.call().run(exchange, value))
-                    .whenCompleteAsync((answer, failure) -> finish(exchange, operation, answer, failure), dispatcher);
+            // A reply can be large, so it is encoded off the threads that complete the group's calls. But waiters end
+            // all at once, and each one's copy of the answer would stay in the dispatcher's queue.
+            Executor encoder = exchange.waits() ? Runnable::run : dispatcher;
+            var unused = accepted.thenCompose(value -> operation
+                            .call()
+                            .run(exchange, value)
+                            .thenApplyAsync(answer -> success(operation, value, answer), encoder))
+                    .exceptionallyAsync(
+                            failure -> failures.toProblem(failure, operation, exchange.outcome())
+                                    .toResponse(),
+                            dispatcher)
+                    .thenAccept(exchange::finish);
         }
         return exchange.response();
     }
@@ -229,9 +237,10 @@ final class Endpoint {
         return new Exchange.Options(null, timeout, true, version.group(1));
     }
 
-    private CompletionStage<Object> receive(HttpRequest request, Operation operation, QueryParameters parameters) {
+    private CompletionStage<Object> receive(
+            HttpRequest request, Operation operation, QueryParameters parameters, Exchange exchange) {
         if (operation.kind().isCommand()) {
-            return bodies.receive(request.entity())
+            return bodies.receive(request, exchange.finished())
                     .thenApply(body -> operation.request().read(StrictJson.parse(body.asByteBuffer())));
         }
         return bodies.skip(request).thenApply(skipped -> parameters.read(operation.request()));
@@ -245,31 +254,11 @@ final class Endpoint {
         return request;
     }
 
-    private void finish(
-            Exchange exchange, Operation operation, Calls.@Nullable Answer answer, @Nullable Throwable failure) {
-        HttpResponse response;
+    private HttpResponse success(Operation operation, Object request, Calls.Answer answer) {
         try {
-            response = failure == null
-                    ? success(operation, Objects.requireNonNull(answer))
-                    : failures.toProblem(failure, operation, exchange.outcome()).toResponse();
-        } catch (IOException | RuntimeException | StackOverflowError unwritable) {
-            response = failures.toProblem(unwritable, operation, exchange.outcome())
-                    .toResponse();
+            return responses.success(operation, request, answer);
+        } catch (IOException unwritable) {
+            throw new CompletionException(unwritable);
         }
-        exchange.finish(response);
-    }
-
-    private static HttpResponse success(Operation operation, Calls.Answer answer) throws IOException {
-        HttpResponse response = operation.kind().isCommand() ? HttpResponse.create() : UNCACHED;
-        if (answer.version() != null) {
-            response = response.addHeader(RawHeader.create("ETag", "\"" + answer.version() + "\""));
-        }
-        Operation.Output reply = operation.reply();
-        if (!answer.changed() || reply == null) {
-            return response.withStatus(answer.changed() ? StatusCodes.NO_CONTENT : StatusCodes.NOT_MODIFIED);
-        }
-        return response.withEntity(
-                ContentTypes.APPLICATION_JSON,
-                ByteString.fromArrayUnsafe(StrictJson.write(reply.shape(), answer.value())));
     }
 }

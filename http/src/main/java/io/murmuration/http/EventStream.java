@@ -2,16 +2,14 @@ package io.murmuration.http;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.Versioned;
-import io.murmuration.http.json.StrictJson;
 import io.murmuration.machine.Query;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.NotUsed;
@@ -20,6 +18,8 @@ import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -37,19 +37,38 @@ final class EventStream {
     private static final int START_SECONDS_MAX = 10;
     private static final ByteString KEEP_ALIVE = ByteString.fromString(":\n\n");
 
-    /** {@code version} is that of the last answer, or null if the stream has ended. */
-    private record Position(@Nullable String version) {}
+    private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+
+    /**
+     * @param version that of the last answer, or null if the stream ends
+     * @param rest what is still to be sent of the last event
+     */
+    private record Position(@Nullable String version, Iterator<ByteString> rest) {
+        static Position of(@Nullable String version, ByteString text) {
+            return new Position(version, List.of(text).iterator());
+        }
+    }
 
     private final Definition api;
     private final Operation operation;
     private final Exchange exchange;
+    private final Responses responses;
     private final Failures failures;
     private final HttpRequest request;
+    private final SharedKillSwitch connection = KillSwitches.shared("events");
+    private volatile BodyBudget.@Nullable Outgoing sending;
 
-    EventStream(Definition api, Operation operation, Exchange exchange, Failures failures, HttpRequest request) {
+    EventStream(
+            Definition api,
+            Operation operation,
+            Exchange exchange,
+            Responses responses,
+            Failures failures,
+            HttpRequest request) {
         this.api = api;
         this.operation = operation;
         this.exchange = exchange;
+        this.responses = responses;
         this.failures = failures;
         this.request = request;
     }
@@ -64,6 +83,9 @@ final class EventStream {
         var unused = accepted.thenCompose(value -> {
                     Query<?> query = (Query<?>) value;
                     return exchange.awaitChange(query, null)
+                            .thenApply(first -> first.version().equals(exchange.knownVersion())
+                                    ? Position.of(first.version(), KEEP_ALIVE)
+                                    : event(query, first))
                             .thenAcceptAsync(
                                     first -> respond(query, first), api.system().dispatcher());
                 })
@@ -73,11 +95,10 @@ final class EventStream {
                 });
     }
 
-    private void respond(Query<?> query, Versioned<?> first) {
+    private void respond(Query<?> query, Position first) {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
-        Source<ByteString, NotUsed> events = Source.single(
-                        first.version().equals(exchange.knownVersion()) ? KEEP_ALIVE : event(first))
-                .concat(Source.unfoldAsync(new Position(first.version()), position -> next(query, position)))
+        Source<ByteString, NotUsed> events = Source.unfoldAsync(first, position -> next(query, position))
+                .via(connection.<ByteString>flow())
                 .watchTermination((source, ended) -> {
                     started.complete(true);
                     var unused = ended.whenComplete((done, failure) -> end());
@@ -98,48 +119,62 @@ final class EventStream {
     private void end() {
         exchange.interrupt();
         exchange.finished().complete(null);
+        releaseEvent();
+    }
+
+    private void releaseEvent() {
+        BodyBudget.Outgoing event = sending;
+        if (event != null) {
+            event.close();
+        }
     }
 
     private CompletionStage<Optional<Pair<Position, ByteString>>> next(Query<?> query, Position position) {
-        if (position.version() == null) {
+        if (position.rest().hasNext()) {
+            return CompletableFuture.completedFuture(
+                    Optional.of(Pair.create(position, position.rest().next())));
+        } else if (position.version() == null) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return exchange.awaitChange(query, position.version())
-                .handleAsync(
-                        (answer, failure) -> Optional.of(step(query, position, answer, failure)),
+                // At once, because all streams wake together, each with its own copy of the answer.
+                .thenApply(answer -> event(query, answer))
+                .exceptionallyCompose(failure -> afterFailure(position.version(), Failures.cause(failure)))
+                .thenComposeAsync(
+                        reached -> next(query, authorized(query, reached)),
                         api.system().dispatcher());
     }
 
-    private Pair<Position, ByteString> step(
-            Query<?> query, Position position, @Nullable Versioned<?> answer, @Nullable Throwable failure) {
+    /** A revoked token must not keep its stream. */
+    private Position authorized(Query<?> query, Position reached) {
         try {
-            // A revoked token must not keep its stream.
             String caller = api.access().authenticate(request);
             operation.forEachRequest(query, each -> api.access().authorize(caller, each));
-            if (answer != null) {
-                return Pair.create(new Position(answer.version()), event(answer));
-            }
+            return reached;
         } catch (RuntimeException refused) {
-            return Pair.create(new Position(null), event(refused));
+            return Position.of(null, event(refused));
         }
-        Throwable cause = Failures.cause(Objects.requireNonNull(failure));
-        if (cause instanceof TimeoutException) {
-            return Pair.create(position, KEEP_ALIVE);
-        }
-        // Without a leader, a browser's attempt to reconnect would get 503, after which it gives up.
-        return Pair.create(cause instanceof NotAppliedException.NoLeader ? position : new Position(null), event(cause));
     }
 
-    private ByteString event(Versioned<?> answer) {
-        Operation.Output reply = operation.reply();
-        try {
-            String json = reply == null
-                    ? "null"
-                    : new String(StrictJson.write(reply.shape(), answer.value()), StandardCharsets.UTF_8);
-            return ByteString.fromString("id: " + answer.version() + "\ndata: " + json + "\n\n");
-        } catch (IOException unwritable) {
-            throw new UncheckedIOException(unwritable);
+    private CompletionStage<Position> afterFailure(@Nullable String version, Throwable cause) {
+        if (cause instanceof Refusal) {
+            // There is no room for the event, so the stream asks again for the latest answer.
+            return CompletableFuture.supplyAsync(() -> Position.of(version, KEEP_ALIVE), AFTER_A_PAUSE);
+        } else if (cause instanceof TimeoutException) {
+            return CompletableFuture.completedFuture(Position.of(version, KEEP_ALIVE));
         }
+        // Without a leader, a browser's attempt to reconnect would get 503, after which it gives up.
+        return CompletableFuture.completedFuture(
+                Position.of(cause instanceof NotAppliedException.NoLeader ? version : null, event(cause)));
+    }
+
+    private Position event(Query<?> query, Versioned<?> answer) {
+        BodyBudget.Outgoing event = responses.event(operation, query, answer, connection);
+        sending = event;
+        if (exchange.finished().isDone()) {
+            releaseEvent();
+        }
+        return new Position(answer.version(), event);
     }
 
     private ByteString event(Throwable failure) {

@@ -119,11 +119,16 @@ final class Exchange {
         synchronized (this) {
             wait = started;
             if (!interrupted) {
-                return started;
+                return started.whenComplete((answer, failure) -> forgetWait());
             }
         }
         started.cancel(false);
         return started;
+    }
+
+    /** The future holds its answer, which a stream that is not read would keep. */
+    private synchronized void forgetWait() {
+        wait = null;
     }
 
     /** Every call of the group passes through here. The later waits of an event stream stay out of its trace. */

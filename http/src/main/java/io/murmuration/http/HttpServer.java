@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final String PEKKO = "pekko.http.server.";
+    private static final String RECEIVE_BUFFER = "socket-options.so-receive-buffer-size";
+    private static final long RECEIVE_BYTES_MIN = 16 << 10;
 
     /** For sending the responses of the requests that the end of the grace period has aborted. */
     private static final Duration LAST_WRITES = Duration.ofMillis(250);
@@ -104,9 +106,15 @@ public final class HttpServer implements AutoCloseable {
         Config config = api.system().settings().config();
         Map<String, Object> own = new HashMap<>();
         own.put("pipelining-limit", 2);
-        // The rest are for idle connections, and for those that are told of an overload.
-        int connections = 2 * (settings.requestsMax() + settings.waitersMax());
-        own.put("max-connections", Math.max(connections, config.getInt(PEKKO + "max-connections")));
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        int connections = settings.connectionsMax(config, heapBytes);
+        own.put("max-connections", connections);
+        // Pekko reads what the kernel holds before a request can be refused, and Linux holds twice this size.
+        long receiveBytes = Math.max(RECEIVE_BYTES_MIN, heapBytes / 8 / connections);
+        if (2 * receiveBytes < config.getBytes(HttpSettings.IO_BUFFER)
+                && config.getString(PEKKO + RECEIVE_BUFFER).equals("undefined")) {
+            own.put(RECEIVE_BUFFER, receiveBytes);
+        }
         own.put("backlog", Math.max(1024, config.getInt(PEKKO + "backlog")));
         // A body, a command, a wait and a query, in one request.
         own.put("idle-timeout", (2 * settings.askTimeout().toSeconds() + settings.waitSecondsMax() + 30) + " s");

@@ -23,6 +23,8 @@ record HttpSettings(
         int waitersMax,
         int waitSecondsMax,
         Duration askTimeout) {
+    static final String IO_BUFFER = "pekko.io.tcp.direct-buffer-size";
+
     private static final String PATH = "murmuration.http";
     private static final Set<String> KEYS = Set.of(
             "host",
@@ -36,6 +38,8 @@ record HttpSettings(
             "requests-max",
             "waiters-max",
             "wait-max");
+
+    private static final long HEAP_FOR_DEFAULTS = 640L << 20;
 
     record Tls(Path certificate, Path key) {}
 
@@ -63,14 +67,38 @@ record HttpSettings(
                             .toList(),
                     http.getBoolean("docs"),
                     within("body-bytes-max", http.getBytes("body-bytes-max"), 2, 8 << 20),
-                    within("requests-max", http.getLong("requests-max"), 1, 1_000_000),
-                    within("waiters-max", http.getLong("waiters-max"), 1, 1_000_000),
+                    callersMax(http, "requests-max", Runtime.getRuntime().maxMemory()),
+                    callersMax(http, "waiters-max", Runtime.getRuntime().maxMemory()),
                     within("wait-max, in seconds,", http.getDuration("wait-max").toSeconds(), 1, 3600),
                     all.getDuration("murmuration.ask-timeout"));
         } catch (ConfigException invalid) {
             throw new IllegalArgumentException(
                     "A setting of " + PATH + " is invalid: " + invalid.getMessage(), invalid);
         }
+    }
+
+    /** Each caller takes memory for its connection, so a default shrinks with a small heap. A chosen value holds. */
+    static int callersMax(Config http, String key, long heapBytes) {
+        int max = within(key, http.getLong(key), 1, 1_000_000);
+        return isDefault(http, key) && heapBytes < HEAP_FOR_DEFAULTS
+                ? (int) Math.max(1, max * heapBytes / HEAP_FOR_DEFAULTS)
+                : max;
+    }
+
+    /**
+     * Allows more connections than callers, for idle ones and those that are told of an overload. Each one that is not
+     * read holds one of Pekko's direct buffers, and the JVM limits those to the size of the heap by default.
+     */
+    int connectionsMax(Config all, long heapBytes) {
+        String key = "pekko.http.server.max-connections";
+        int callers = requestsMax + waitersMax;
+        long fitting = heapBytes / 4 * 3 / all.getBytes(IO_BUFFER);
+        int own = (int) Math.max(callers + callers / 4, Math.min(fitting, Math.max(2 * callers, all.getInt(key))));
+        return isDefault(all, key) ? own : Math.max(own, all.getInt(key));
+    }
+
+    private static boolean isDefault(Config config, String key) {
+        return "reference.conf".equals(config.getValue(key).origin().resource());
     }
 
     private static Optional<Tls> tls(Config http) {

@@ -1,0 +1,225 @@
+package io.murmuration.http;
+
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.stream.KillSwitch;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the heap that the large request bodies, responses and events of all APIs of a node take. Callers that get the
+ * same answer share its bytes. When there is no room, callers that have stopped reading lose their connection, and then
+ * requests are refused. Thread-safe.
+ */
+final class BodyBudget implements Extension {
+    /** Bodies up to this size are not counted, because each connection has buffers of that order anyway. */
+    static final int SMALL_BYTES = 8 << 10;
+
+    static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final Id ID = new Id();
+
+    /** The bytes of a body, and how many connections are sending them. */
+    private static final class Content {
+        final Object key;
+        final byte[] bytes;
+        int readers;
+
+        Content(Object key, byte[] bytes) {
+            this.key = key;
+            this.bytes = bytes;
+        }
+    }
+
+    private final long bytesMax;
+    private final LongSupplier clock;
+    private final Map<Object, Content> contents = new HashMap<>();
+
+    /** The one that has waited longest for its connection is first. */
+    private final Set<Outgoing> sending = new LinkedHashSet<>();
+
+    private long held;
+
+    BodyBudget(long bytesMax, LongSupplier clock) {
+        this.bytesMax = bytesMax;
+        this.clock = clock;
+    }
+
+    static BodyBudget of(ActorSystem system) {
+        return ID.get(system);
+    }
+
+    /** Counts bytes until {@link #release}, or throws a {@link Refusal}. */
+    synchronized void reserve(long bytes) {
+        take(bytes, true);
+    }
+
+    synchronized void release(long bytes) {
+        held -= bytes;
+    }
+
+    synchronized long held() {
+        return held;
+    }
+
+    /**
+     * Holds the answer to a query, or throws a {@link Refusal}.
+     *
+     * @param key equal only for equal bytes
+     * @param connection is aborted if the body is evicted
+     */
+    Outgoing share(Object key, Supplier<byte[]> encode, KillSwitch connection) {
+        synchronized (this) {
+            Content known = contents.get(key);
+            if (known != null) {
+                return send(known, connection);
+            }
+        }
+        return hold(new Content(key, encode.get()), true, connection);
+    }
+
+    /**
+     * Holds the reply to a command, which it is too late to refuse. Such replies may take the budget a second time.
+     * Beyond that, the slowest callers lose their connections.
+     */
+    Outgoing force(byte[] bytes, KillSwitch connection) {
+        return hold(new Content(new Object(), bytes), false, connection);
+    }
+
+    private Outgoing hold(Content content, boolean refusable, KillSwitch connection) {
+        if (content.bytes.length <= SMALL_BYTES) {
+            return new Outgoing(content, connection);
+        }
+        synchronized (this) {
+            Content known = contents.get(content.key);
+            if (known == null) {
+                take(content.bytes.length, refusable);
+                contents.put(content.key, content);
+            }
+            return send(known == null ? content : known, connection);
+        }
+    }
+
+    private Outgoing send(Content content, KillSwitch connection) {
+        Outgoing outgoing = new Outgoing(content, connection);
+        content.readers++;
+        sending.add(outgoing);
+        return outgoing;
+    }
+
+    private void take(long bytes, boolean refusable) {
+        evict(bytes, bytesMax, STALLED_NANOS);
+        if (refusable && !fits(bytes, bytesMax)) {
+            throw new Refusal(
+                    Problem.Code.OVERLOADED,
+                    "This node's memory for large requests and responses is in use. Retry later, or on another node.");
+        }
+        evict(bytes, 2 * bytesMax, 0);
+        held += bytes;
+    }
+
+    private void evict(long bytes, long limit, long stalledNanos) {
+        while (!fits(bytes, limit) && !sending.isEmpty()) {
+            Outgoing slowest = sending.iterator().next();
+            if (clock.getAsLong() - slowest.readAt < stalledNanos) {
+                return;
+            }
+            slowest.close();
+            slowest.connection.abort(new Evicted());
+        }
+    }
+
+    /** A body above the whole limit passes alone. */
+    private boolean fits(long bytes, long limit) {
+        return held == 0 || held + bytes <= limit;
+    }
+
+    /** A body on its way to one connection. Its pieces are copies, so Pekko's buffers do not keep the whole alive. */
+    final class Outgoing implements Iterator<ByteString> {
+        private final KillSwitch connection;
+        private final int size;
+        private @Nullable Content content;
+        private int position;
+        private long readAt = clock.getAsLong();
+
+        private Outgoing(Content content, KillSwitch connection) {
+            this.content = content;
+            this.connection = connection;
+            this.size = content.bytes.length;
+        }
+
+        int size() {
+            return size;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return position < size;
+        }
+
+        /** Called by one thread at a time. The last piece releases the body. */
+        @Override
+        public ByteString next() {
+            int from = position;
+            position = Math.min(size, from + SMALL_BYTES);
+            return ByteString.fromArray(read(), from, position - from);
+        }
+
+        private byte[] read() {
+            synchronized (BodyBudget.this) {
+                Content current = content;
+                if (current == null) {
+                    throw new Evicted();
+                } else if (hasNext()) {
+                    readAt = clock.getAsLong();
+                    sending.remove(this);
+                    sending.add(this);
+                } else {
+                    close();
+                }
+                return current.bytes;
+            }
+        }
+
+        void close() {
+            synchronized (BodyBudget.this) {
+                if (content != null && sending.remove(this) && --content.readers == 0) {
+                    contents.remove(content.key);
+                    held -= size;
+                }
+                content = null;
+            }
+        }
+    }
+
+    /** Pekko HTTP logs this when it aborts the connection. */
+    private static final class Evicted extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Evicted() {
+            super(
+                    "The caller does not read its response, and others need the memory. If callers are merely slow,"
+                            + " raise the heap or return smaller answers.",
+                    null,
+                    false,
+                    false);
+        }
+    }
+
+    private static final class Id extends AbstractExtensionId<BodyBudget> {
+        @Override
+        public BodyBudget createExtension(ExtendedActorSystem system) {
+            return new BodyBudget(Runtime.getRuntime().maxMemory() / 8, System::nanoTime);
+        }
+    }
+}
