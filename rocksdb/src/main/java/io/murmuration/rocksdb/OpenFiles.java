@@ -13,7 +13,7 @@ final class OpenFiles {
     /** RocksDB's own minimum. */
     static final int SHARE_MIN = 20;
 
-    static final int SHARE_MAX = 512;
+    private static final int SHARE_MAX = 512;
 
     /** Each open file also takes native memory. */
     private static final int TOTAL_MAX = 8_192;
@@ -34,10 +34,19 @@ final class OpenFiles {
                         : TOTAL_MAX);
     }
 
-    /** Adds a database that was opened with the largest share. Shares are powers of two, so that they rarely change. */
-    synchronized void add(RocksDB database) {
-        shares.put(database, SHARE_MAX);
-        int share = Math.max(SHARE_MIN, Math.min(SHARE_MAX, Integer.highestOneBit(total / shares.size())));
+    /** The share with which to open another database. RocksDB never closes the first quarter of it. */
+    synchronized int nextShare() {
+        return shareOf(shares.size() + 1);
+    }
+
+    /** A power of two, so that it rarely changes. */
+    private int shareOf(int databases) {
+        return Math.max(SHARE_MIN, Math.min(SHARE_MAX, Integer.highestOneBit(total / databases)));
+    }
+
+    synchronized void add(RocksDB database, int openedWith) {
+        shares.put(database, openedWith);
+        int share = shareOf(shares.size());
         shares.replaceAll((each, before) -> before == share || limit(each, share) ? share : before);
     }
 

@@ -55,7 +55,6 @@ public final class RocksDbEngine implements TableEngine {
     private final Statistics statistics;
     private final Options creating;
     private final Options opening;
-    private final Options reading;
     private boolean closed;
 
     /**
@@ -82,7 +81,6 @@ public final class RocksDbEngine implements TableEngine {
         statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
         creating = options(memoryBytes).setCreateIfMissing(true).setErrorIfExists(true);
         opening = options(memoryBytes);
-        reading = options(memoryBytes).setMaxOpenFiles(OpenFiles.SHARE_MIN);
     }
 
     private Options options(long memoryBytes) {
@@ -104,7 +102,7 @@ public final class RocksDbEngine implements TableEngine {
                 // Every snapshot adds a small file. Merging more of them at once rewrites the rest less often.
                 .setLevel0FileNumCompactionTrigger(8)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors() / 2))
-                .setMaxOpenFiles(OpenFiles.SHARE_MAX)
+                .setMaxOpenFiles(OpenFiles.SHARE_MIN)
                 // Each part of the cache of open files would round its share up.
                 .setTableCacheNumshardbits(0)
                 // Every checkpoint copies the manifest.
@@ -124,7 +122,7 @@ public final class RocksDbEngine implements TableEngine {
     @Override
     public Database create(Path directory) {
         try {
-            return counted(RocksDB.open(creating, directory.toString()));
+            return open(creating, directory);
         } catch (RocksDBException e) {
             throw RocksDatabase.failure(e);
         }
@@ -139,18 +137,20 @@ public final class RocksDbEngine implements TableEngine {
             throw TableFailed.corrupt(checkpoint + " lacks its manifest", null);
         }
         try {
-            String path = directory.toString();
             return writable
-                    ? counted(RocksDB.open(opening, path))
-                    : new RocksDatabase(RocksDB.openReadOnly(reading, path), files, slowStepNanos);
+                    ? open(opening, directory)
+                    : new RocksDatabase(RocksDB.openReadOnly(opening, directory.toString()), files, slowStepNanos);
         } catch (RocksDBException e) {
             throw RocksDatabase.failure(e);
         }
     }
 
-    private Database counted(RocksDB database) {
-        files.add(database);
-        return new RocksDatabase(database, files, slowStepNanos);
+    private Database open(Options common, Path directory) throws RocksDBException {
+        try (Options own = new Options(common).setMaxOpenFiles(files.nextShare())) {
+            RocksDB database = RocksDB.open(own, directory.toString());
+            files.add(database, own.maxOpenFiles());
+            return new RocksDatabase(database, files, slowStepNanos);
+        }
     }
 
     /** RocksDB never modifies a table file, so those are linked. */
@@ -190,7 +190,6 @@ public final class RocksDbEngine implements TableEngine {
         closed = true;
         creating.close();
         opening.close();
-        reading.close();
         statistics.close();
         deletions.close();
         filter.close();
