@@ -48,10 +48,10 @@ final class Bodies {
         return type.isApplication() && type.subType().equals("json");
     }
 
-    /** Counts a large body until the request has {@code finished}. The stage fails only with a {@link Refusal}. */
-    CompletionStage<ByteString> receive(HttpRequest request, CompletionStage<?> finished) {
+    /** Counts a large body until the request has finished. The stage fails only with a {@link Refusal}. */
+    CompletionStage<ByteString> receive(HttpRequest request, Exchange exchange) {
         HttpEntity body = request.entity();
-        Reservation reserved = new Reservation(finished);
+        Reservation reserved = new Reservation(exchange);
         try {
             reserved.growTo(body.getContentLengthOption().orElse(0));
         } catch (Refusal full) {
@@ -107,12 +107,12 @@ final class Bodies {
 
     /** What one body has taken of the budget. One without a stated length takes more as it arrives. */
     private final class Reservation {
-        private final CompletionStage<?> finished;
+        private final Exchange exchange;
         private long counted = BodyBudget.SMALL_BYTES;
         private long received;
 
-        Reservation(CompletionStage<?> finished) {
-            this.finished = finished;
+        Reservation(Exchange exchange) {
+            this.exchange = exchange;
         }
 
         ByteString arrived(ByteString piece) {
@@ -124,9 +124,13 @@ final class Bodies {
         void growTo(long size) {
             if (size > counted) {
                 long more = Math.max(size - counted, BodyBudget.SMALL_BYTES);
-                budget.reserve(COPIES * more);
+                if (exchange.waits()) {
+                    budget.reserveForWait(COPIES * more);
+                } else {
+                    budget.reserve(COPIES * more);
+                }
                 counted += more;
-                var unused = finished.thenRun(() -> budget.release(COPIES * more));
+                var unused = exchange.finished().thenRun(() -> budget.release(COPIES * more));
             }
         }
     }

@@ -5,8 +5,10 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
@@ -27,15 +29,20 @@ final class BodyBudget implements Extension {
 
     static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** A query can be repeated, but the reply to a command without a key cannot. */
+    private static final long REPLY_STALLED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private static final Id ID = new Id();
 
     /** The bytes of a body, and how many connections are sending them. */
     private static final class Content {
         final Object key;
         final byte[] bytes;
+        final boolean reply;
         int readers;
 
-        Content(Object key, byte[] bytes) {
+        Content(Object key, byte[] bytes, boolean reply) {
+            this.reply = reply;
             this.key = key;
             this.bytes = bytes;
         }
@@ -61,7 +68,19 @@ final class BodyBudget implements Extension {
 
     /** Counts bytes until {@link #release}, or throws a {@link Refusal}. */
     synchronized void reserve(long bytes) {
-        take(bytes, true);
+        take(bytes, bytesMax);
+    }
+
+    /** The same for a command that waits, which must leave room for those that end its wait. */
+    synchronized void reserveForWait(long bytes) {
+        take(bytes, bytesMax / 2);
+    }
+
+    /** Completes when the bodies that are being sent now have left, or have been dropped. */
+    synchronized CompletableFuture<Void> sent() {
+        // Asynchronously, because they end under this object's lock.
+        return CompletableFuture.allOf(sending.stream().map(each -> each.closed).toArray(CompletableFuture<?>[]::new))
+                .thenRunAsync(() -> {});
     }
 
     synchronized void release(long bytes) {
@@ -85,7 +104,7 @@ final class BodyBudget implements Extension {
                 return send(known, connection);
             }
         }
-        return hold(new Content(key, encode.get()), true, connection);
+        return hold(new Content(key, encode.get(), false), connection);
     }
 
     /**
@@ -93,17 +112,22 @@ final class BodyBudget implements Extension {
      * Beyond that, the slowest callers lose their connections.
      */
     Outgoing force(byte[] bytes, KillSwitch connection) {
-        return hold(new Content(new Object(), bytes), false, connection);
+        return hold(new Content(new Object(), bytes, true), connection);
     }
 
-    private Outgoing hold(Content content, boolean refusable, KillSwitch connection) {
+    private Outgoing hold(Content content, KillSwitch connection) {
         if (content.bytes.length <= SMALL_BYTES) {
             return new Outgoing(content, connection);
         }
         synchronized (this) {
             Content known = contents.get(content.key);
             if (known == null) {
-                take(content.bytes.length, refusable);
+                if (content.reply) {
+                    evict(content.bytes.length, 2 * bytesMax, any -> true);
+                    held += content.bytes.length;
+                } else {
+                    take(content.bytes.length, bytesMax);
+                }
                 contents.put(content.key, content);
             }
             return send(known == null ? content : known, connection);
@@ -117,21 +141,20 @@ final class BodyBudget implements Extension {
         return outgoing;
     }
 
-    private void take(long bytes, boolean refusable) {
-        evict(bytes, bytesMax, STALLED_NANOS);
-        if (refusable && !fits(bytes, bytesMax)) {
+    private void take(long bytes, long limit) {
+        evict(bytes, limit, Outgoing::isStalled);
+        if (!fits(bytes, limit)) {
             throw new Refusal(
                     Problem.Code.OVERLOADED,
                     "This node's memory for large requests and responses is in use. Retry later, or on another node.");
         }
-        evict(bytes, 2 * bytesMax, 0);
         held += bytes;
     }
 
-    private void evict(long bytes, long limit, long stalledNanos) {
-        while (!fits(bytes, limit) && !sending.isEmpty()) {
-            Outgoing slowest = sending.iterator().next();
-            if (clock.getAsLong() - slowest.readAt < stalledNanos) {
+    private void evict(long bytes, long limit, Predicate<Outgoing> which) {
+        while (!fits(bytes, limit)) {
+            Outgoing slowest = sending.stream().filter(which).findFirst().orElse(null);
+            if (slowest == null) {
                 return;
             }
             slowest.close();
@@ -147,6 +170,7 @@ final class BodyBudget implements Extension {
     /** A body on its way to one connection. Its pieces are copies, so Pekko's buffers do not keep the whole alive. */
     final class Outgoing implements Iterator<ByteString> {
         private final KillSwitch connection;
+        private final CompletableFuture<Void> closed = new CompletableFuture<>();
         private final int size;
         private @Nullable Content content;
         private int position;
@@ -156,6 +180,11 @@ final class BodyBudget implements Extension {
             this.content = content;
             this.connection = connection;
             this.size = content.bytes.length;
+        }
+
+        private boolean isStalled() {
+            return clock.getAsLong() - readAt
+                    >= (content != null && content.reply ? REPLY_STALLED_NANOS : STALLED_NANOS);
         }
 
         int size() {
@@ -198,6 +227,7 @@ final class BodyBudget implements Extension {
                     held -= size;
                 }
                 content = null;
+                closed.complete(null);
             }
         }
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.Done;
@@ -56,7 +57,8 @@ final class Endpoint {
     private final RequestObservations observations;
     private final Executor dispatcher;
 
-    Endpoint(Definition api) {
+    /** {@code asRoute} if the application's directives see the responses. */
+    Endpoint(Definition api, boolean asRoute) {
         this.api = api;
         api.catalog().verifySupported(api.client());
         for (Operation operation : api.catalog().operations()) {
@@ -69,7 +71,7 @@ final class Endpoint {
         cors = new Cors(api.settings());
         admission = new Admission(api.settings());
         bodies = new Bodies(api.system(), api.settings().bodyBytesMax());
-        responses = new Responses(BodyBudget.of(api.system()));
+        responses = new Responses(BodyBudget.of(api.system()), asRoute);
         failures = new Failures(api.client().group());
         docs = new DocsPage(api);
         observations = new RequestObservations(api);
@@ -101,7 +103,11 @@ final class Endpoint {
     }
 
     CompletableFuture<Void> drain() {
-        return admission.drain(grace());
+        long end = System.nanoTime() + grace().toNanos();
+        return admission
+                .drain(grace())
+                .thenCompose(answered ->
+                        responses.sent().completeOnTimeout(null, end - System.nanoTime(), TimeUnit.NANOSECONDS));
     }
 
     boolean serves(String path) {
@@ -240,7 +246,7 @@ final class Endpoint {
     private CompletionStage<Object> receive(
             HttpRequest request, Operation operation, QueryParameters parameters, Exchange exchange) {
         if (operation.kind().isCommand()) {
-            return bodies.receive(request, exchange.finished())
+            return bodies.receive(request, exchange)
                     .thenApply(body -> operation.request().read(StrictJson.parse(body.asByteBuffer())));
         }
         return bodies.skip(request).thenApply(skipped -> parameters.read(operation.request()));

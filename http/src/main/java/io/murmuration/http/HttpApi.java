@@ -255,7 +255,7 @@ public final class HttpApi {
      */
     public synchronized Route route() {
         if (route == null) {
-            route = new Endpoint(definition()).asRoute();
+            route = new Endpoint(definition(), true).asRoute();
         }
         return route;
     }

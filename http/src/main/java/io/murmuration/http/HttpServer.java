@@ -62,7 +62,7 @@ public final class HttpServer implements AutoCloseable {
 
     static HttpServer start(Definition api, @Nullable Route others) {
         HttpSettings settings = api.settings();
-        Endpoint endpoint = new Endpoint(api);
+        Endpoint endpoint = new Endpoint(api, false);
         ServerBuilder builder = Http.get(api.system())
                 .newServerAt(settings.host(), settings.port())
                 .withSettings(pekkoSettings(api, others != null));

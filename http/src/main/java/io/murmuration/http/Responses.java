@@ -4,6 +4,7 @@ import io.murmuration.Versioned;
 import io.murmuration.http.json.StrictJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -22,9 +23,16 @@ final class Responses {
     private record Key(Responses api, String operation, Object query, String version) {}
 
     private final BodyBudget budget;
+    private final boolean strict;
 
-    Responses(BodyBudget budget) {
+    /** {@code strict} responses can be read more than once, and so cannot be counted. */
+    Responses(BodyBudget budget, boolean strict) {
         this.budget = budget;
+        this.strict = strict;
+    }
+
+    CompletableFuture<Void> sent() {
+        return budget.sent();
     }
 
     /** Throws a {@link Refusal} if there is no room for the answer to a query. */
@@ -37,6 +45,10 @@ final class Responses {
         Operation.Output reply = operation.reply();
         if (!answer.changed() || reply == null) {
             return response.withStatus(answer.changed() ? StatusCodes.NO_CONTENT : StatusCodes.NOT_MODIFIED);
+        } else if (strict) {
+            return response.withEntity(
+                    ContentTypes.APPLICATION_JSON,
+                    ByteString.fromArrayUnsafe(StrictJson.write(reply.shape(), answer.value())));
         }
         SharedKillSwitch connection = KillSwitches.shared("response");
         BodyBudget.Outgoing body = operation.kind().isCommand()

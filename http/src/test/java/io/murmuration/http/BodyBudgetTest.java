@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.ByteArrayOutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.stream.KillSwitch;
 import org.junit.jupiter.api.Test;
 
@@ -118,5 +120,26 @@ final class BodyBudgetTest {
         assertThat(settings.connectionsMax(all, 1 << 30)).isEqualTo(2400);
         assertThat(settings.connectionsMax(all, 256 << 20)).isEqualTo(1536);
         assertThat(settings.connectionsMax(all, 64 << 20)).isEqualTo(1500);
+    }
+
+    @Test
+    void aQueryDoesNotCostASlowCallerItsReplyAndAStopWaitsForIt() {
+        BodyBudget.Outgoing reply = budget.force(new byte[2 * BODY], connection("reply"));
+        CompletableFuture<Void> sent = budget.sent();
+        now += BodyBudget.STALLED_NANOS;
+
+        assertThatThrownBy(() -> answer("query", BODY)).isInstanceOf(Refusal.class);
+
+        assertThat(sent).isNotDone();
+        reply.forEachRemaining(piece -> {});
+        assertThat(sent).succeedsWithin(Duration.ofSeconds(30));
+    }
+
+    @Test
+    void waitingCommandsLeaveHalfOfTheBudget() {
+        budget.reserveForWait(BODY);
+
+        assertThatThrownBy(() -> budget.reserveForWait(1)).isInstanceOf(Refusal.class);
+        budget.reserve(BODY);
     }
 }

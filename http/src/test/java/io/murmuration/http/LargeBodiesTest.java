@@ -12,6 +12,9 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import java.io.IOException;
 import java.time.Duration;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -119,5 +122,21 @@ final class LargeBodiesTest {
 
             assertThat(nextData(stream)).isEqualTo("b".repeat(50_000));
         }
+    }
+
+    @Test
+    void aDirectiveAroundTheRouteGetsAStrictEntity() throws Exception {
+        write(LARGE);
+
+        HttpResponse response = TestNode.empty(BOARD, "")
+                .query(Repeated.class)
+                .route()
+                .handler(TestNode.NODE.system())
+                .apply(HttpRequest.GET("http://localhost/repeated?times=1"))
+                .toCompletableFuture()
+                .join();
+
+        assertThat(((HttpEntity.Strict) response.entity()).getData().utf8String())
+                .contains(LARGE);
     }
 }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +93,10 @@ final class SmallHeapIT {
 
     private static String status(Socket caller) {
         try {
+            caller.setSoTimeout((int) LONG.toMillis());
             return new String(caller.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+        } catch (SocketTimeoutException silent) {
+            throw new AssertionError("A caller got no response.", silent);
         } catch (IOException evicted) {
             return evicted.toString();
         }
@@ -102,7 +106,9 @@ final class SmallHeapIT {
         await().atMost(LONG)
                 .ignoreExceptions()
                 .until(() -> Wire.post(port, "/edit", "{\"padding\":\"\"}").status() == 200);
-        await().atMost(LONG).until(() -> Wire.get(port, "/text?reader=0").body().length() > SIZE);
+        await().atMost(LONG)
+                .ignoreExceptions()
+                .until(() -> Wire.get(port, "/text?reader=0").body().length() > SIZE);
     }
 
     private static Process start(int port, Path log) throws IOException {
