@@ -117,6 +117,8 @@ public final class Planning {
         List<Proposal> moves = new ArrayList<>();
         own.steps().forEach(step -> moves.add(proposal(map.shard(PlacementMap.PLACEMENT), step)));
         plan.steps().forEach(step -> moves.add(proposal(map.shard(step.shard()), step)));
+        // The planner refills a draining node if its replica has nowhere else to go.
+        moves.removeIf(move -> !repairs && move.kind() == MoveKind.REPAIR);
         dropLeftoverLearners(map, moves);
         String why = plan.whyNotBalanced() != null || own.whyNotBalanced() == null
                 ? plan.whyNotBalanced()

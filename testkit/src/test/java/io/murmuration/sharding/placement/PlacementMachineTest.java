@@ -122,6 +122,27 @@ final class PlacementMachineTest {
     }
 
     @Test
+    void aDrainingNodeIsNotRefilledIfThatIsManual() {
+        ServiceIdentity three = new ServiceIdentity(1, 3, 1);
+        List<String> all = List.of("a", "b", "c");
+        apply(unreachable());
+        for (String name : all) {
+            Held held = new Held(0, name.equals("c") ? Holding.LOST : Holding.HELD);
+            apply(new ReportNode(three, name, 0, HOST, List.of(held)));
+        }
+        apply(new ReportLeaders(three, led(0, 1, 1, "a", "b", "c").groups()));
+        apply(new ReportNode(three, "d", 0, HOST, List.of(new Held(0, Holding.HELD))));
+        apply(new Drain("c", true));
+
+        assertThat(Planning.plan(map, 1_000, true).moves())
+                .extracting(Proposal::kind)
+                .contains(MoveKind.REPAIR);
+        assertThat(Planning.plan(map, 1_000, false).moves())
+                .extracting(Proposal::kind)
+                .doesNotContain(MoveKind.REPAIR);
+    }
+
+    @Test
     void namesEveryShardWithoutAQuorum() {
         running();
         apply(unreachable("b"));
