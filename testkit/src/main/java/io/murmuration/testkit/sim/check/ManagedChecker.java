@@ -181,7 +181,9 @@ public final class ManagedChecker {
             throw Invariant.EFFECT_ORDER.violatedBy(
                     what + ", but " + log.model.nextEffect(effect.key()) + " is not completed.");
         }
-        if (completion != null && completion.term() <= applied.term()) {
+        // An operator's discard stops an attempt only once the leader has applied it.
+        boolean unseen = completion != null && log.isDiscard(completion) && completion.index() > applied.index();
+        if (completion != null && completion.term() <= applied.term() && !unseen) {
             throw Invariant.EFFECT_ORDER.violatedBy(what + ", although it was completed at " + completion + ".");
         }
         if (completion != null) {

@@ -28,9 +28,11 @@ import io.murmuration.testkit.sim.node.SimCodec;
 import io.murmuration.testkit.sim.node.SimGroup;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -56,6 +58,7 @@ final class ManagedLog {
 
     private final Map<UUID, Effect> emitted = new HashMap<>();
     private final Map<UUID, EntryId> completed = new HashMap<>();
+    private final Set<EntryId> discards = new HashSet<>();
     private Object state;
     private LogTime time;
     private int featureLevel;
@@ -111,6 +114,10 @@ final class ManagedLog {
     @Nullable
     Effect emitted(UUID effect) {
         return emitted.get(effect);
+    }
+
+    boolean isDiscard(EntryId completion) {
+        return discards.contains(completion);
     }
 
     @Nullable
@@ -190,6 +197,7 @@ final class ManagedLog {
                 ManagedModel.Effect discarded = InterventionModel.apply(intervention, model);
                 if (discarded != null) {
                     completed.put(discarded.id(), entry.id());
+                    discards.add(entry.id());
                 }
             }
         } else if (payload instanceof Payload.Tick || payload instanceof Payload.Resume) {

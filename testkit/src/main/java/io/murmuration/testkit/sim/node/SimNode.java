@@ -153,10 +153,17 @@ public final class SimNode {
         }
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         unplaced = stopped;
-        if (lifecycle == null) {
-            ended();
-        } else {
-            lifecycle.receive(new GroupMessage.Stop());
+        try {
+            if (lifecycle == null) {
+                ended();
+            } else {
+                lifecycle.receive(new GroupMessage.Stop());
+            }
+        } catch (Environment.Crash crash) {
+            // The caller's stage would swallow it, and the process would run on with a half-stopped group.
+            complete(() -> {
+                throw crash;
+            });
         }
         return stopped;
     }

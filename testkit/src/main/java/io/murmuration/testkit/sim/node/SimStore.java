@@ -62,6 +62,10 @@ final class SimStore {
     private void delete(int upTo, Consumer<@Nullable Throwable> done) {
         node.environment().aside(node, "has erased its replica", () -> {
             disk.erase(upTo);
+            if (disk.durable(0).isEmpty()) {
+                // Below the level of tombstones, nothing else shows that the next replica is another voter.
+                node.environment().observer().wiped(node);
+            }
             done.accept(null);
         });
     }
