@@ -31,6 +31,8 @@ final class SnapshotSender {
     /** The most waiting requests, and the most receivers whose progress is reported. Dropped requests are retried. */
     static final int WAITING_MAX = 16;
 
+    private static final int MISSES_MAX = 3;
+
     private final SnapshotSettings settings;
     private final EffectBuffer out;
     /** Unanswered requests, for the snapshot being loaded or for one newer than {@code served}. */
@@ -48,6 +50,9 @@ final class SnapshotSender {
     private long size;
     private long pulledAt;
 
+    /** How many requests in a row have come too late for their snapshot. */
+    private int misses;
+
     SnapshotSender(SnapshotSettings settings, EffectBuffer out) {
         this.settings = settings;
         this.out = out;
@@ -64,6 +69,7 @@ final class SnapshotSender {
             return;
         }
         if (isGone(id, newest)) {
+            misses++;
             out.emit(new Effect.Send(from.node(), new SnapshotGone(id)));
             return;
         }
@@ -96,6 +102,7 @@ final class SnapshotSender {
                 cursors.put(from, new Cursor(cursor.offset(), cursor.holds(), now));
             }
         } else if (isGone(id, newest)) {
+            misses++;
             out.emit(new Effect.Send(from.node(), new SnapshotGone(id)));
             return;
         } else if (waiting.isEmpty() && mayLoad(now)) {
@@ -110,6 +117,14 @@ final class SnapshotSender {
         } else if (unanswered == null || !unanswered.id().equals(id)) {
             out.emit(new Effect.Send(
                     from.node(), new SnapshotChunk(probe.id(), settings.chunkBytes(), Blocks.of(), false)));
+        }
+    }
+
+    /** If snapshots follow each other within a round trip, one must be loaded before it is requested. */
+    void replaced(Held newest) {
+        if (misses >= MISSES_MAX && loading == null && waiting.isEmpty() && heldTill() == Deadline.NEVER) {
+            next(newest);
+            load(newest.id());
         }
     }
 
@@ -240,6 +255,7 @@ final class SnapshotSender {
     }
 
     private void load(SnapshotId id) {
+        misses = 0;
         loading = id;
         out.emit(new Effect.Load(id));
     }

@@ -468,6 +468,7 @@ public final class Snapshots {
         if (!holds(index)) {
             newest = new Held(
                     new SnapshotId(self, index, job.checksum()), job.last(), settings.transferBytes(job.bytes()));
+            sender.replaced(newest);
         }
         if (replacement != null && holds(replacement.index())) {
             replacement = null;

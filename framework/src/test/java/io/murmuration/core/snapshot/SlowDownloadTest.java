@@ -169,6 +169,21 @@ final class SlowDownloadTest {
         assertThat(pair.done).isTrue();
     }
 
+    @Test
+    void aDownloadStartsAlthoughSnapshotsFollowEachOtherWithinARoundTrip() {
+        link = new SlowLink(1_000_000, 100);
+        Pair pair = new Pair(20_000);
+        for (long index = 10; index < 100 && !pair.done; index++) {
+            pair.holder.encoded(new EntryId(index, 1), pair.bytes, pair.bytes.checksum());
+            pair.perform(pair.holder.saved(index));
+            Held offer = pair.holder.newest();
+            link.send(0, () -> pair.perform(pair.receiver.fetch(offer, link.now)));
+            runFor(30 * MILLI);
+        }
+
+        assertThat(pair.done).isTrue();
+    }
+
     private void runFor(long nanos) {
         long end = link.now + nanos;
         link.runUntil(() -> link.now >= end);

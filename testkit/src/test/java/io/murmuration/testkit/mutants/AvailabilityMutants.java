@@ -42,6 +42,10 @@ final class AvailabilityMutants {
                 Mutant.of("probe holds no snapshot", SOURCE, "frequent snapshots keep a download from starting")
                         .patch("core/snapshot/SnapshotSender.java", "waiting.isEmpty() && mayLoad(now)", "false")
                         .caughtByUnitTest(DOWNLOADS + "aSnapshotIsServedFromTheFirstProbeOn"),
+                Mutant.of("every offer is outdated", SOURCE, "a distant follower never starts its download")
+                        .patch("core/snapshot/Snapshots.java", "sender.replaced(newest);", "")
+                        .caughtByUnitTest(
+                                DOWNLOADS + "aDownloadStartsAlthoughSnapshotsFollowEachOtherWithinARoundTrip"),
                 Mutant.of("walks back to the base", SOURCE, "a short log costs one round trip for each retained entry")
                         .patch(
                                 "core/log/ConflictHint.java",
