@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * hang, one after the other ceases to count. Thread-safe.
  */
 final class ExcessPool {
-    /** How long the waiting replicas may stand still before the oldest claim ceases to count. */
+    /** How long the waiting replicas may make no progress before the oldest claim expires. */
     static final long PATIENCE_NANOS = 2_000_000_000L;
 
     private final long claimMax;
