@@ -557,7 +557,7 @@ tests:
           - exp_labels: {job: murmuration, instance: n1, node: n1, severity: warning}
             exp_annotations:
               summary: "A log on n1 is more than 80% full."
-              description: "A full log refuses commands. Look for failed snapshots or a lagging follower."
+              description: "A full log refuses commands. Look for failed snapshots or a slow fold."
       - {alertname: MurmurationSlowFsync, eval_time: 10m, exp_alerts: []}
       - alertname: MurmurationSlowFsync
         eval_time: 11m

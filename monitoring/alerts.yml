@@ -202,7 +202,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A log on {{ $labels.instance }} is more than 80% full."
-          description: "A full log refuses commands. Look for failed snapshots or a lagging follower."
+          description: "A full log refuses commands. Look for failed snapshots or a slow fold."
 
       - alert: MurmurationSlowFsync
         expr: |

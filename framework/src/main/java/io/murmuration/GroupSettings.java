@@ -22,7 +22,7 @@ import java.util.OptionalInt;
  *     (§5.2)
  * @param askTimeout the default timeout of commands and reads
  * @param commandBytesMax the maximum size of an encoded command
- * @param logBytesMax the maximum size of the log in memory; beyond it, commands fail with {@code Overloaded}
+ * @param logBytesMax the maximum size of the log in memory; older entries are read back from the journal
  * @param tailBytesMax how much of the log before the last snapshot is retained for lagging followers
  * @param snapshotEveryBytes how many bytes of entries are applied between two snapshots
  * @param snapshotBytesMax the maximum size of a snapshot

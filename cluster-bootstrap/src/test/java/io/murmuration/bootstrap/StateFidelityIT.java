@@ -190,7 +190,7 @@ final class StateFidelityIT {
     @Test
     void aLogThatFailingSnapshotsHaveFilledIsFreedByAFixedReleaseOrByTheOverride() {
         String[] small = {
-            "-Dmurmuration.log-bytes-max=1MiB",
+            "-Dmurmuration.log-disk-bytes-max=1MiB",
             "-Dmurmuration.snapshot-every-bytes=256KiB",
             "-Dmurmuration.tail-bytes-max=0"
         };

@@ -17,7 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The messages of a replica's Log. */
 public sealed interface LogMessage
-        permits LogMessage.Local, ReplicaRefs, SnapshotsMessage.ToLog, StoreMessage.Written, Wire {
+        permits LogMessage.Local,
+                ReplicaRefs,
+                SnapshotsMessage.ToLog,
+                StoreMessage.Written,
+                StoreMessage.EntriesRead,
+                Wire {
     /** Messages that never leave the node. */
     sealed interface Local extends LogMessage {}
 

@@ -1,11 +1,13 @@
 package io.murmuration.actor;
 
+import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The messages of a replica's Store, and its replies. */
-public sealed interface StoreMessage permits ReplicaRefs, StoreMessage.Write, StoreMessage.Finish {
+public sealed interface StoreMessage permits ReplicaRefs, StoreMessage.Write, StoreMessage.Read, StoreMessage.Finish {
     /** The actor that submits a write. Each owner has its own sequence numbers. */
     enum Owner {
         /** The group actor: records of bootstrap, recovery and halts. */
@@ -32,6 +34,23 @@ public sealed interface StoreMessage permits ReplicaRefs, StoreMessage.Write, St
             records = List.copyOf(records);
         }
     }
+
+    /**
+     * From Log: read committed, durable entries from {@code first} to at most {@code last}, and answer with
+     * {@link EntriesRead}.
+     *
+     * @param bytesMax limits the answer, which still has at least one entry
+     */
+    record Read(long number, long first, long last, long bytesMax) implements StoreMessage {}
+
+    /**
+     * Answers the {@link Read} of this number.
+     *
+     * @param entries empty if the first one has been deleted, or the read has failed
+     * @param failure the journal's error, if any
+     */
+    record EntriesRead(
+            long number, List<Entry> entries, @Nullable String failure) implements LogMessage {}
 
     /** The journal has been replayed. This is the Store's first message to the group actor. */
     record Loaded(Recovered recovered) implements GroupMessage {}

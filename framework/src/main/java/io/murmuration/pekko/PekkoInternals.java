@@ -24,6 +24,7 @@ public final class PekkoInternals {
 
     /** Throws an {@link IllegalStateException} unless the accessors that have no fallback work. */
     public static void requireEssentials() {
+        JournalReader.requireProtocol();
         PekkoAssumption.require(
                 "load snapshots",
                 () -> new LoadSnapshotResult(Option.empty(), 0).snapshot().isEmpty()

@@ -1,10 +1,8 @@
 package io.murmuration.actor.driver;
 
-import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
@@ -45,7 +43,7 @@ public final class Erasure {
 
     private final String group;
     private final String node;
-    private final Replay replay = new Replay();
+    private final Replay replay = new Replay(0);
     private @Nullable InvariantViolation corrupt;
     private @Nullable UUID id;
     private @Nullable UUID incarnation;
@@ -127,12 +125,7 @@ public final class Erasure {
 
     /** Until its removal is committed, the other members may need this one for a quorum. */
     static boolean isMember(Recovered journal, Peer self) {
-        Members committed = journal.baseMembers();
-        for (Entry entry : journal.entries()) {
-            if (entry.index() <= journal.commit() && entry.payload() instanceof Payload.MembersSet set) {
-                committed = set.members();
-            }
-        }
+        Members committed = journal.membersAt(journal.commit());
         return journal.metadata().halt() == null
                 && (committed.contains(self) || journal.members().contains(self));
     }

@@ -62,7 +62,7 @@ public final class GroupDriver implements Bootstrap.Port {
         /** Called only after {@link #startActors}. */
         void toLog(LogMessage message);
 
-        void toStore(StoreMessage.Write write);
+        void toStore(StoreMessage message);
 
         void toGroup(GroupMessage message);
 

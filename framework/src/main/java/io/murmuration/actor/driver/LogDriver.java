@@ -27,15 +27,18 @@ public final class LogDriver {
     private final WakeTimer timer;
     private final MemoryBudget budget;
     private final MemoryBudget.Part memory;
+    private final LogDiskBudget.Part disk;
     private PeerNotices notices = PeerNotices.NONE;
 
-    /** Takes a part of the node's memory budget until {@link #stop}. */
-    public LogDriver(ReplicaId replica, ReplicatedLog core, MemoryBudget budget, ReplicaHost host) {
+    /** Takes a part of the node's memory and disk budgets until {@link #stop}. */
+    public LogDriver(
+            ReplicaId replica, ReplicatedLog core, MemoryBudget budget, LogDiskBudget diskBudget, ReplicaHost host) {
         this.replica = replica;
         this.core = core;
         this.host = host;
         this.replies = new ReplySender(replica, host);
         this.port = new LogRouter(replica, core, host, replies);
+        this.disk = diskBudget.join(host.nanos());
         this.timer = new WakeTimer(host);
         this.budget = budget;
         this.memory = budget.join();
@@ -43,7 +46,11 @@ public final class LogDriver {
 
     /** Handles one message. An exception means that the whole replica must stop. */
     public void receive(LogMessage message) {
-        perform(decide(message, host.nanos()));
+        long now = host.nanos();
+        perform(decide(message, now));
+        if (disk.adjust(core.retainedBytes(), now)) {
+            perform(core.shareDisk(disk.equalShare(), disk.limit(), now));
+        }
         long share = memory.adjust(core.bytes());
         if (share != MemoryBudget.UNCHANGED) {
             perform(core.share(share, budget.isFull(), host.nanos()));
@@ -57,6 +64,7 @@ public final class LogDriver {
 
     public void stop() {
         memory.leave();
+        disk.leave();
     }
 
     /** The most frequent messages come first. */
@@ -72,6 +80,8 @@ public final class LogDriver {
                 core.noteResults(m.results().results(), m.results().followsSnapshot());
             }
             return core.applied(m.index());
+        } else if (message instanceof StoreMessage.EntriesRead m) {
+            return core.entriesRead(m.number(), m.entries(), m.failure(), now);
         } else if (message instanceof LogMessage.NoteState m) {
             core.noteState(m.hash());
             return List.of();

@@ -49,6 +49,11 @@ final class LogRouter implements Port {
     }
 
     @Override
+    public void read(Effect.Read effect) {
+        host.toStore(new StoreMessage.Read(effect.number(), effect.first(), effect.last(), effect.bytesMax()));
+    }
+
+    @Override
     public void fenced(Effect.Fenced effect) {
         announce(effect.members());
         host.toElection(new ElectionMessage.Fenced(

@@ -21,7 +21,7 @@ public interface ReplicaHost extends DriverHost {
 
     void toSnapshots(SnapshotsMessage message);
 
-    void toStore(StoreMessage.Write write);
+    void toStore(StoreMessage message);
 
     void toGateway(GatewayMessage message);
 

@@ -98,7 +98,7 @@ public final class OfflineReplay {
     }
 
     private Behavior<GroupMessage> readJournal(ActorContext<GroupMessage> actor) {
-        actor.watch(StoreActor.spawn(actor, group.name(), settings, GroupRecorder.disabled()));
+        actor.watch(StoreActor.spawn(actor, group.name(), settings, GroupRecorder.disabled(), Long.MAX_VALUE));
         return reporting()
                 .onMessage(StoreMessage.Loaded.class, read -> readSnapshot(actor, read.recovered()))
                 .build();

@@ -22,6 +22,7 @@ import io.murmuration.actor.replica.LogActor;
 import io.murmuration.actor.replica.MachineActor;
 import io.murmuration.actor.replica.NodeHandlerSlots;
 import io.murmuration.actor.replica.NodeLinkWindows;
+import io.murmuration.actor.replica.NodeLogDiskBudget;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.replica.ReplicaContext;
@@ -188,6 +189,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 LogActor.create(
                         lean.with(journal),
                         NodeLinkWindows.of(context.actor().getSystem()),
+                        NodeLogDiskBudget.of(context.actor().getSystem()),
                         context.codec(),
                         context.group().machine().options(),
                         state.withoutState()),
@@ -308,8 +310,8 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
     }
 
     @Override
-    public void toStore(StoreMessage.Write write) {
-        store.tell(write);
+    public void toStore(StoreMessage message) {
+        store.tell(message);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.murmuration.GroupSettings;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.replica.NodeTables;
+import io.murmuration.actor.replica.PagedRecoveryActor;
 import io.murmuration.actor.replica.StoreActor;
 import io.murmuration.core.model.StoreRecord;
 import java.util.concurrent.Callable;
@@ -17,13 +18,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.pattern.Patterns;
-import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
-import org.apache.pekko.persistence.Recovery;
-import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
@@ -58,7 +56,7 @@ final class ReplicaEraser {
     }
 
     /** An inner class, because the superclass constructor reads the plugin ids. */
-    private final class Writer extends AbstractPersistentActor {
+    private final class Writer extends PagedRecoveryActor {
         private long deleteUpTo;
 
         @Override
@@ -82,16 +80,20 @@ final class ReplicaEraser {
         }
 
         @Override
-        public Recovery recovery() {
-            return Recovery.create(SnapshotSelectionCriteria.none());
+        protected void onPluginFailure(RuntimeException failure) {
+            // The parent watches this actor, and reports its stop.
         }
 
         @Override
-        public Receive createReceiveRecover() {
-            return receiveBuilder()
-                    .match(StoreRecord.class, record -> erasure.read(record, lastSequenceNr()))
-                    .match(RecoveryCompleted.class, done -> erase())
-                    .build();
+        protected void onReplayed(long sequenceNr, Object event) {
+            if (event instanceof StoreRecord record) {
+                erasure.read(record, sequenceNr);
+            }
+        }
+
+        @Override
+        protected void onRecovered() {
+            erase();
         }
 
         @Override

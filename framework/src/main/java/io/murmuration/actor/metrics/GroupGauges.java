@@ -95,9 +95,8 @@ final class GroupGauges {
         }
         LogView log = replies.log();
         gauges.add(Metric.QUEUE_BYTES, (double) log.room().queued(), "queue", "proposals");
-        gauges.max(
-                Metric.MAX_LOG_USAGE_RATIO,
-                (double) log.room().bytes() / Math.max(1, log.room().bytesMax()));
+        gauges.max(Metric.MAX_LOG_USAGE_RATIO, log.room().usage().ratio());
+        gauges.add(Metric.LOG_RETAINED_BYTES, (double) log.room().retained());
         log.matched()
                 .forEach((follower, match) ->
                         gauges.max(Metric.MAX_FOLLOWER_LAG_ENTRIES, lag(log, match), "follower", follower));

@@ -106,6 +106,10 @@ public final class GroupRecorder {
         }
     }
 
+    public void logRead(long bytes) {
+        node.logReadBytes.add(bytes);
+    }
+
     public void journalWritten(long nanos) {
         node.journalWrites.record(nanos);
     }

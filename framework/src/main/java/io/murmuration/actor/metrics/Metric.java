@@ -24,6 +24,7 @@ enum Metric {
     FOLD_EXCEPTIONS("Commands that this node, as leader, has rejected because their fold threw."),
     ENTITY_CACHE_HITS("Blocks of entities on disk that were found in this node's cache."),
     ENTITY_CACHE_MISSES("Blocks of entities on disk that were read from a file."),
+    LOG_READ_BYTES("Size of the log entries that this node has read back from its journal."),
     JOURNAL_WRITE_DURATION("Time until a replica's write is durable, including its wait in the journal's queue."),
     FSYNC_DURATION("Duration of the embedded journal's fsyncs."),
 
@@ -37,6 +38,7 @@ enum Metric {
     QUEUE_BYTES("Size of the commands or writes that wait in a queue."),
     MAX_FOLLOWER_LAG_ENTRIES("The follower's largest lag in any group that this node leads."),
     MAX_APPLY_LAG_ENTRIES("The most committed entries that any replica on this node has yet to apply."),
+    LOG_RETAINED_BYTES("Size of the entries that all logs of this node retain in the journal."),
     MAX_LOG_USAGE_RATIO("Size of the fullest log on this node, as a fraction of its limit."),
     MAX_SNAPSHOT_AGE_SECONDS("The largest snapshot age of any replica on this node."),
     MAX_TIMER_OVERDUE_SECONDS("How overdue the earliest timer of any replica on this node is."),

@@ -21,6 +21,7 @@ final class NodeRecorder {
     final LongAdder effectAttempts = new LongAdder();
     final LongAdder effectFailures = new LongAdder();
     final LongAdder foldExceptions = new LongAdder();
+    final LongAdder logReadBytes = new LongAdder();
     final Latency journalWrites = new Latency();
     final Latency fsyncs = new Latency();
 
@@ -53,6 +54,7 @@ final class NodeRecorder {
         registry.counter(Metric.EFFECT_ATTEMPTS, Tags.empty(), effectAttempts);
         registry.counter(Metric.EFFECT_FAILURES, Tags.empty(), effectFailures);
         registry.counter(Metric.FOLD_EXCEPTIONS, Tags.empty(), foldExceptions);
+        registry.counter(Metric.LOG_READ_BYTES, Tags.empty(), logReadBytes);
         journalWrites.add(registry.timer(Metric.JOURNAL_WRITE_DURATION, Tags.empty()));
         fsyncs.add(registry.timer(Metric.FSYNC_DURATION, Tags.empty()));
     }

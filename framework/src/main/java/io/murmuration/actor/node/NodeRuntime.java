@@ -29,6 +29,7 @@ import io.murmuration.actor.metrics.CallObservers;
 import io.murmuration.actor.metrics.GroupProbe;
 import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.replica.NodeHandlerSlots;
+import io.murmuration.actor.replica.NodeLogDiskBudget;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.transport.OutboundRoutes;
@@ -182,6 +183,7 @@ public final class NodeRuntime {
     /** Returns the group's codec. An invalid setting or type fails the caller here, and not an actor later. */
     private Codec checked(Group<?> group) {
         NodeMemoryBudget.of(system);
+        NodeLogDiskBudget.of(system);
         NodeHandlerSlots.of(system);
         BusyGroups.of(system);
         NodeWaitBudget.of(system);

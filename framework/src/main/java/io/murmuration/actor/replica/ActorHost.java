@@ -115,7 +115,7 @@ final class ActorHost implements ReplicaHost {
     }
 
     @Override
-    public void toStore(StoreMessage.Write message) {
+    public void toStore(StoreMessage message) {
         refs.store().tell(message);
     }
 

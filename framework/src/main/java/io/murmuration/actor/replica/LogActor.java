@@ -3,6 +3,7 @@ package io.murmuration.actor.replica;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.driver.LogDiskBudget;
 import io.murmuration.actor.driver.LogDriver;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.log.Capabilities;
@@ -32,6 +33,7 @@ public final class LogActor {
     public static Behavior<LogMessage> create(
             ReplicaContext context,
             LinkWindows links,
+            LogDiskBudget disk,
             Codec codec,
             MachineOptions options,
             boolean machineWithoutState) {
@@ -69,7 +71,8 @@ public final class LogActor {
                             System::nanoTime,
                             delay -> timers.startSingleTimer(new LogMessage.Wake(), delay));
                     lean.recorder().commitRecovered(core.commit());
-                    return running(new LogDriver(lean.replica(), core, lean.memory(), host), core, lean.recorder());
+                    return running(
+                            new LogDriver(lean.replica(), core, lean.memory(), disk, host), core, lean.recorder());
                 })
                 .onAnyMessage(early -> Behaviors.same())
                 .build()));

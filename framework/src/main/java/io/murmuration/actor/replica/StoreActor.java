@@ -6,12 +6,14 @@ import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.dispatch.FatalErrorGuard;
 import io.murmuration.actor.metrics.GroupRecorder;
+import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.JournalPrefix;
+import io.murmuration.core.model.storage.JournalRange;
 import io.murmuration.core.model.storage.LastBallot;
-import io.murmuration.pekko.PluginClientActor;
+import io.murmuration.pekko.JournalReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -25,9 +27,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
-import org.apache.pekko.persistence.Recovery;
-import org.apache.pekko.persistence.RecoveryCompleted;
-import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,8 +49,15 @@ public final class StoreActor {
     private final GroupSettings settings;
     private final ActorRef<GroupMessage> parent;
     private final GroupRecorder recorder;
+    private final long keptBytes;
 
-    private StoreActor(String group, GroupSettings settings, ActorRef<GroupMessage> parent, GroupRecorder recorder) {
+    private StoreActor(
+            String group,
+            GroupSettings settings,
+            ActorRef<GroupMessage> parent,
+            GroupRecorder recorder,
+            long keptBytes) {
+        this.keptBytes = keptBytes;
         this.group = group;
         this.settings = settings;
         this.parent = parent;
@@ -66,7 +72,17 @@ public final class StoreActor {
      */
     public static ActorRef<StoreMessage> spawn(
             ActorContext<GroupMessage> parent, String group, GroupSettings settings, GroupRecorder recorder) {
-        StoreActor store = new StoreActor(group, settings, parent.getSelf(), recorder);
+        return spawn(parent, group, settings, recorder, Replay.STARTUP_BYTES);
+    }
+
+    /** The same, with the size of the committed entries that {@link StoreMessage.Loaded} may hold. */
+    public static ActorRef<StoreMessage> spawn(
+            ActorContext<GroupMessage> parent,
+            String group,
+            GroupSettings settings,
+            GroupRecorder recorder,
+            long keptBytes) {
+        StoreActor store = new StoreActor(group, settings, parent.getSelf(), recorder, keptBytes);
         Props props = Props.create(Writer.class, store::started).withDispatcher(settings.dispatcher());
         return Adapter.toTyped(Adapter.actorOf(parent, props, "store"));
     }
@@ -134,10 +150,26 @@ public final class StoreActor {
         }
     }
 
+    private record RangeSink(long number, JournalRange range, List<StoreRecord> records) implements JournalReader.Sink {
+        @Override
+        public void event(long sequenceNr, Object event) {
+            if (event instanceof StoreRecord.EntriesAppended appended) {
+                records.add(appended);
+            }
+        }
+
+        @Override
+        public Object result(@Nullable Throwable failure) {
+            return failure == null
+                    ? new StoreMessage.EntriesRead(number, range.entries(records), null)
+                    : new StoreMessage.EntriesRead(number, List.of(), describe(failure));
+        }
+    }
+
     /** An inner class, because its superclass reads the plugin ids in its constructor. */
-    private final class Writer extends PluginClientActor {
+    private final class Writer extends PagedRecoveryActor {
         /** Null after recovery, because Log then owns the entries. */
-        private @Nullable Replay replay = new Replay();
+        private @Nullable Replay replay = new Replay(keptBytes);
 
         private final Map<StoreMessage.Owner, Long> lastSequences = new EnumMap<>(StoreMessage.Owner.class);
         private @Nullable LastBallot ballot;
@@ -166,33 +198,31 @@ public final class StoreActor {
             return settings.snapshotPlugin();
         }
 
-        /** Snapshots belong to another actor; this one recovers from records alone. */
-        @Override
-        public Recovery recovery() {
-            return Recovery.create(SnapshotSelectionCriteria.none());
-        }
-
         @Override
         protected void onPluginFailure(RuntimeException failure) {
             failed(pluginFailure(), failure);
         }
 
         @Override
-        public Receive createReceiveRecover() {
-            return receiveBuilder()
-                    .match(StoreRecord.class, this::replay)
-                    .match(RecoveryCompleted.class, done -> guarded(this::loaded))
-                    .matchAny(unknown -> {
-                        throw new InvariantViolation("The journal of " + persistenceId() + " holds a "
-                                + unknown.getClass().getName() + ", which is not a replica's record.");
-                    })
-                    .build();
+        protected void onReplayed(long sequenceNr, Object event) {
+            if (!(event instanceof StoreRecord record)) {
+                throw new InvariantViolation("The journal of " + persistenceId() + " holds a "
+                        + event.getClass().getName() + ", which is not a replica's record.");
+            }
+            replay(sequenceNr, record);
+        }
+
+        @Override
+        protected void onRecovered() {
+            guarded(this::loaded);
         }
 
         @Override
         public Receive createReceive() {
             return receiveBuilder()
                     .match(StoreMessage.Write.class, write -> guarded(() -> write(write)))
+                    .match(StoreMessage.Read.class, read -> guarded(() -> read(read)))
+                    .match(StoreMessage.EntriesRead.class, this::answer)
                     .match(ReplicaRefs.class, received -> refs = received)
                     .match(StoreMessage.Finish.class, finish -> finish())
                     .match(DeleteMessagesSuccess.class, done -> {})
@@ -204,14 +234,14 @@ public final class StoreActor {
          * Rejects a gap in the sequence numbers, because deletion only ever removes a prefix. A gap can arise when a
          * journal rejects a write and stores the next one before this actor stops.
          */
-        private void replay(StoreRecord record) {
-            if (last > 0 && lastSequenceNr() != last + 1) {
+        private void replay(long sequenceNr, StoreRecord record) {
+            if (last > 0 && sequenceNr != last + 1) {
                 throw new InvariantViolation("The journal of " + persistenceId() + " continues at sequence number "
-                        + lastSequenceNr() + " after " + last + ": records are missing.");
+                        + sequenceNr + " after " + last + ": records are missing.");
             }
-            last = lastSequenceNr();
+            last = sequenceNr;
             replaying().add(record);
-            prefix.next(lastSequenceNr(), record);
+            prefix.next(sequenceNr, record);
         }
 
         private Replay replaying() {
@@ -224,6 +254,27 @@ public final class StoreActor {
             ballot = new LastBallot(recovered.ballot());
             last = lastSequenceNr();
             parent.tell(new StoreMessage.Loaded(recovered));
+        }
+
+        /** A deletion may overtake the read, but only of entries that Log has dropped and no longer waits for. */
+        private void read(StoreMessage.Read read) {
+            JournalRange range = prefix.locate(read.first(), read.last(), read.bytesMax());
+            if (range == null) {
+                answer(new StoreMessage.EntriesRead(read.number(), List.of(), null));
+            } else {
+                JournalReader.start(
+                        this,
+                        range.fromSequence(),
+                        range.toSequence(),
+                        new RangeSink(read.number(), range, new ArrayList<>()));
+            }
+        }
+
+        private void answer(StoreMessage.EntriesRead result) {
+            recorder.logRead(Entry.size(result.entries()));
+            Objects.requireNonNull(refs, "Log starts after the Store has the references.")
+                    .log()
+                    .tell(result);
         }
 
         private void write(StoreMessage.Write write) {

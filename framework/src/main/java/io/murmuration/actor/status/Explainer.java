@@ -267,7 +267,7 @@ public final class Explainer {
                         Locale.ROOT,
                         "This node's snapshot at index %,d was not kept: %s. Nothing is lost, because the log is"
                                 + " kept, but the group refuses commands once the log reaches"
-                                + " murmuration.log-bytes-max.%s",
+                                + " murmuration.log-disk-bytes-max or its memory limit.%s",
                         failure.index(),
                         failure.why(),
                         TableExplainer.largeSnapshots(replies.table())));
@@ -411,10 +411,10 @@ public final class Explainer {
                                 + " the limit is %s (%,d). Space is freed once entries are applied and covered by a"
                                 + " snapshot (the latest is at index %,d of %,d). Reduce the load, or raise the limit.",
                         seconds(leading.refused()),
-                        room.bytes(),
+                        room.usage().bytes(),
                         room.queued(),
-                        room.shared() ? "its share of murmuration.all-groups-bytes-max" : "murmuration.log-bytes-max",
-                        room.bytesMax(),
+                        room.usage().limit().setting(),
+                        room.usage().bytesMax(),
                         log.snapshot(),
                         log.last().index()));
     }

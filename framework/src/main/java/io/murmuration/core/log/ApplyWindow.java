@@ -64,15 +64,43 @@ final class ApplyWindow {
     }
 
     /** The next slice for the Machine; empty if there is none or the window is full. */
-    List<Entry> next(LogTail tail, long commit) {
-        if (!ready || fed >= commit || waitingBytes + tail.size(fed + 1) > WINDOW_BYTES) {
+    List<Entry> next(LogTail tail, long commit, long windowBytes) {
+        if (!ready || fed >= commit || (waitingBytes > 0 && waitingBytes + tail.size(fed + 1) > windowBytes)) {
             return List.of();
         }
-        List<Entry> entries = tail.slice(fed + 1, commit, Math.min(SLICE_BYTES, WINDOW_BYTES - waitingBytes));
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.size();
+        return pass(tail.slice(fed + 1, commit, Math.min(SLICE_BYTES, windowBytes - waitingBytes)));
+    }
+
+    /** The same while it {@link #needsEvicted}. One slice is read while the Machine applies another. */
+    List<Entry> next(JournalReads reads, long readBytes) {
+        List<Entry> entries =
+                waitingBytes > readBytes ? List.of() : reads.slice(JournalReads.Local.MACHINE, fed + 1, SLICE_BYTES);
+        if (entries.isEmpty()) {
+            return entries;
         }
+        reads.consumed(JournalReads.Local.MACHINE, fed + entries.size());
+        return pass(entries);
+    }
+
+    boolean needsEvicted(LogTail tail) {
+        return ready && fed < tail.evictedTo();
+    }
+
+    /** The size of the unapplied slices that end by this index. */
+    long waitingBytesUpTo(long index) {
+        if (index <= applied) {
+            return 0;
+        }
+        return index >= fed
+                ? waitingBytes
+                : waiting.stream()
+                        .takeWhile(slice -> slice.last() <= index)
+                        .mapToLong(Slice::bytes)
+                        .sum();
+    }
+
+    private List<Entry> pass(List<Entry> entries) {
+        long bytes = Entry.size(entries);
         fed += entries.size();
         waiting.add(new Slice(fed, bytes));
         waitingBytes += bytes;

@@ -108,8 +108,10 @@ final class CompactedPrefix {
             throw new InvariantViolation("State machine safety: the snapshot of this node ends with " + newest.last()
                     + ", but the committed entry there is " + tail.id(index) + ".");
         }
-        long target =
-                index <= tail.base().index() ? tail.base().index() : Math.min(pin, tail.indexBefore(index, tailBytes));
+        long floor = Math.min(index, state.limits().floor());
+        long target = index <= tail.base().index()
+                ? tail.base().index()
+                : Math.min(pin, Math.max(floor, tail.indexBefore(index, tailBytes)));
         if (target > tail.base().index()) {
             Base base = base(tail.id(target), state.membersAt(target));
             state.dropTo(target);

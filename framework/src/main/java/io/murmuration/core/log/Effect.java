@@ -53,6 +53,21 @@ public sealed interface Effect {
     }
 
     /**
+     * Asks the Store for evicted entries. The answer comes back as {@link ReplicatedLog#entriesRead}.
+     *
+     * @param number identifies the answer
+     * @param first the index of the first entry
+     * @param last the highest index that the answer may include
+     * @param bytesMax limits the answer, which still has at least one entry
+     */
+    record Read(long number, long first, long last, long bytesMax) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.read(this);
+        }
+    }
+
+    /**
      * A record for the Store, to be written after all earlier ones.
      *
      * @param sequence the write's sequence number in this Log

@@ -216,8 +216,7 @@ final class Follower {
      * The leader resends entries that do not fit.
      */
     private boolean room(long bytes) {
-        return bytes == 0
-                || (state.tail().bytes() + bytes <= 2 * state.settings().logBytesMax() && !backlogExceedsShare());
+        return bytes == 0 || (state.limits().followerHasRoom(bytes) && !backlogExceedsShare());
     }
 
     /**
@@ -225,7 +224,8 @@ final class Follower {
      * of it, as during a long download. Uncommitted entries do not count, because committing them may take more.
      */
     private boolean backlogExceedsShare() {
-        return state.bytesMax() < state.settings().logBytesMax() && backlogExceeds(state.bytesMax());
+        return state.limits().bytesMax() < state.settings().logBytesMax()
+                && backlogExceeds(state.limits().bytesMax());
     }
 
     /**
@@ -235,7 +235,7 @@ final class Follower {
     private boolean staysFull(boolean room, long leaderCommit) {
         return refusedBytes > 0
                 && leaderCommit > state.tail().lastIndex()
-                && (!room || backlogExceeds(state.bytesMax() / 2));
+                && (!room || backlogExceeds(state.limits().bytesMax() / 2));
     }
 
     private boolean backlogExceeds(long bytes) {

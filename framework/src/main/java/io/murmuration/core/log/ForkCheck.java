@@ -9,6 +9,7 @@ import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Peer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares this replica's history with a leader's before anything from that leader is accepted. Raft's log matching
@@ -28,6 +29,11 @@ final class ForkCheck {
 
     /** The end of the latest snapshot that was offered. It is committed, and may be installed at any time. */
     private EntryId offered = EntryId.NONE;
+
+    /** A resent entry whose own copy is being read back. */
+    private @Nullable Resent unchecked;
+
+    private record Resent(Peer leader, Entry entry) {}
 
     ForkCheck(LogState state, Lineage recovered) {
         this.state = state;
@@ -98,13 +104,38 @@ final class ForkCheck {
     /** The same index and term must mean the same entry. A leader restored with its memory reuses its nonce. */
     void requireSame(Peer leader, List<Entry> resent) {
         for (Entry entry : resent) {
-            boolean held = entry.index() > state.tail().base().index();
-            if (held && !entry.equals(state.tail().entry(entry.index()))) {
-                throw new ForkDetected(
-                        entry.index(),
-                        leader.node() + " and " + state.self().node() + " hold different entries as " + entry.id()
-                                + ".");
+            if (entry.index() > state.tail().evictedTo()) {
+                requireSame(leader, entry, state.tail().entry(entry.index()));
             }
+        }
+        Entry last = resent.get(resent.size() - 1);
+        if (unchecked == null && last.index() <= state.tail().evictedTo()) {
+            unchecked = new Resent(leader, last);
+            compareEvicted();
+        }
+    }
+
+    private void requireSame(Peer leader, Entry entry, Entry own) {
+        if (!entry.equals(own)) {
+            throw new ForkDetected(
+                    entry.index(),
+                    leader.node() + " and " + state.self().node() + " hold different entries as " + entry.id() + ".");
+        }
+    }
+
+    /** Continues the comparison with an evicted entry. Histories that have parted stay apart, so one entry suffices. */
+    void compareEvicted() {
+        Resent resent = unchecked;
+        if (resent == null || resent.entry().index() <= state.tail().base().index()) {
+            unchecked = null;
+            return;
+        }
+        List<Entry> own = state.reads()
+                .slice(JournalReads.Local.FORK_CHECK, resent.entry().index(), 0);
+        if (!own.isEmpty()) {
+            unchecked = null;
+            state.reads().consumed(JournalReads.Local.FORK_CHECK, Long.MAX_VALUE);
+            requireSame(resent.leader(), resent.entry(), own.get(0));
         }
     }
 

@@ -131,7 +131,7 @@ final class Leader {
     }
 
     private static boolean hasNoCommand(LogTail tail) {
-        return tail.base().index() == 0
+        return tail.evictedTo() == 0
                 && LongStream.rangeClosed(1, tail.lastIndex())
                         .mapToObj(index -> tail.entry(index).payload())
                         .allMatch(payload -> payload instanceof NoOp
@@ -444,6 +444,11 @@ final class Leader {
         replication.pulled(peer, snapshot, now);
     }
 
+    /** Evicted entries have been read back. */
+    void entriesRead(long now) {
+        replication.feedAll(now);
+    }
+
     /** This node has a new snapshot. */
     void offerAgain(long now) {
         replication.offerAgain(now);
@@ -590,15 +595,15 @@ final class Leader {
     }
 
     /**
-     * Whether a proposal of this size must be refused. At the limit, it first drops the entries kept for followers that
-     * have stopped pulling, because nothing else would. No-ops bypass this check: there is only one per term.
+     * Whether a proposal of this size must be refused. It first drops the entries kept for followers beyond the limits.
+     * No-ops bypass this check: there is only one per term.
      */
     private boolean overloaded(long size, Moment at) {
         long after = proposals.queueBytes() + size;
-        if (isFull(after)) {
+        if (state.limits().floor() > state.tail().base().index()) {
             state.prefix().trim(pin(at.nanos()), at.nanos());
         }
-        boolean full = isFull(after);
+        boolean full = state.limits().usage(after).isExceeded();
         if (full && Deadline.due(askAt, at.nanos())) {
             // Nothing is applied while all proposals are refused, so nothing else would retry a failed snapshot.
             askAt = at.nanos() + ASK_TIMEOUTS * state.settings().timeoutNanos();
@@ -607,10 +612,6 @@ final class Leader {
         boolean refused = full || after > Proposals.QUEUE_BYTES_MAX;
         refusedAt = refused ? at.nanos() : refusedAt;
         return refused;
-    }
-
-    private boolean isFull(long after) {
-        return state.tail().bytes() + after > state.bytesMax();
     }
 
     private void refuse(String node, Refused refused) {

@@ -254,16 +254,13 @@ final class LeadershipTransfer {
         }
     }
 
-    /** The target's lag behind the commit index, in bytes. Counting stops above {@link #BEHIND_BYTES_MAX}. */
+    /** The target's lag behind the commit index, in bytes. */
     private long behind(Progress progress) {
         if (progress.match() < state.tail().base().index()) {
             return Long.MAX_VALUE;
         }
-        long bytes = 0;
-        for (long index = state.commit(); index > progress.match() && bytes <= BEHIND_BYTES_MAX; index--) {
-            bytes += state.tail().size(index);
-        }
-        return bytes;
+        return Math.max(
+                0, state.tail().bytesAfter(progress.match()) - state.tail().bytesAfter(state.commit()));
     }
 
     private boolean level(Peer to) {

@@ -3,16 +3,15 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.time.Deadline;
 
 /**
- * Shrinks this log when the node is short of memory, because many groups can exhaust it although each stays within its
- * own limit. Drops only entries that a snapshot includes. Not thread-safe.
+ * Keeps this log within its {@link LogLimits}. It evicts entries that the journal can read back, and drops entries that
+ * a snapshot includes. Not thread-safe.
  */
 final class LogMemoryPolicy {
-    /** The minimum limit. A log with less could not accept a single message. */
-    private static final long LEAST = 1 << 20;
-    /** The share divided by this limits the entries cached as objects, and the size of one array. */
+    /** The heap limit divided by this limits the entries cached as objects, and the size of one array. */
     private static final int PARTS = 16;
 
     private final LogState state;
+
     /** The newest snapshot's index at the last request, and when to repeat the request if there is no newer one. */
     private long askedBehind = -1;
 
@@ -23,19 +22,38 @@ final class LogMemoryPolicy {
     }
 
     /**
-     * Sets this log's share of the node's memory. Above half of the share, it compacts the log as far as the snapshot
-     * allows, and requests a new snapshot if that is not enough. A leader therefore reaches its share only if no
-     * snapshot was taken in time.
+     * Sets this log's share of the node's memory.
      *
      * @param share in bytes as {@link LogTail#bytes} counts; {@link Long#MAX_VALUE} if only the settings apply
      * @param strict whether a leader refuses proposals that would exceed the share
+     */
+    void share(long share, boolean strict) {
+        state.limits().shareHeap(share, strict);
+        long part = state.limits().heapBytes() / PARTS;
+        state.tail().keepRecent(Math.min(state.settings().recentBytes(), part), part);
+        state.reads().shrink();
+    }
+
+    /** Evicts in bulk, to below half of the limit, because the arrays kept for reuse may take as much again. */
+    void evict() {
+        LogTail tail = state.tail();
+        long evictable = Math.min(state.commit(), state.durability().durable());
+        long limit = state.limits().cacheBytes();
+        if (tail.memoryBytes() > limit && evictable > tail.evictedTo()) {
+            tail.evictTo(Math.min(evictable, tail.indexBefore(tail.lastIndex(), limit / 8 * 3)));
+        }
+    }
+
+    /**
+     * Above half of the routine size, compacts the log as far as the snapshot allows, and requests a new snapshot if
+     * that is not enough. A leader therefore reaches its limit only if no snapshot was taken in time.
+     *
      * @param pin the index after which entries must be kept
      */
-    void share(long share, boolean strict, long pin, long now) {
+    void compact(long pin, long now) {
         LogSettings settings = state.settings();
         LogTail tail = state.tail();
-        state.bytesMax(strict ? Math.min(settings.logBytesMax(), Math.max(LEAST, share)) : settings.logBytesMax());
-        tail.keepRecent(Math.min(settings.recentBytes(), share / PARTS), share / PARTS);
+        long share = state.limits().routineBytes();
         if (tail.bytes() <= share / 2) {
             return;
         }

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  *
  * @param electionTimeout T; a follower is probed again if a batch is unanswered for T/2, and probes are repeated every
  *     T/10
- * @param logBytesMax proposals are refused when the log in memory would grow beyond it
+ * @param logBytesMax the size limit of the log in memory; see {@link LogLimits}
  * @param tailBytesMax how much of the log before the last snapshot is kept for slow followers
  * @param replaceLost whether a voter whose disk was lost is replaced automatically
  * @param knows whether this version can decode a command; a leader appends no others

@@ -32,23 +32,25 @@ final class LogState {
     private final StartupCatchUp startup = new StartupCatchUp();
     private final ForkCheck forks;
     private final MetadataWrites metadata;
+    private final LogLimits limits = new LogLimits(this);
+    private final JournalReads reads = new JournalReads(this);
+    private final LogMemoryPolicy memoryPolicy = new LogMemoryPolicy(this);
     private List<Effect> effects = new ArrayList<>();
     private long commit;
     private boolean leading;
     private boolean mayStand;
     private boolean wasMember;
     private int redirectPosition;
-    private long bytesMax;
     private LinkWindows links = new LinkWindows();
 
     LogState(Peer self, LogSettings settings, Recovered recovered) {
         this.self = self;
         this.settings = settings;
-        this.bytesMax = settings.logBytesMax();
-        this.tail = new LogTail(recovered.base(), recovered.entries(), settings.recentBytes());
+        this.tail = new LogTail(recovered.base(), recovered.evicted(), recovered.entries(), settings.recentBytes());
         this.durability = new DurabilityTracker(tail.last());
         this.members = new ConfigurationHistory(
                 recovered.baseMembers(), recovered.base().index());
+        this.members.appended(recovered.evicted().configurations());
         this.members.appended(recovered.entries());
         this.founded = recovered.founded();
         this.announcement = Set.copyOf(CapabilityAnnouncement.of(settings).toNames());
@@ -73,13 +75,21 @@ final class LogState {
         return announcement;
     }
 
-    /** The leader's log size limit: the configured one, or less while the node is short of memory. */
-    long bytesMax() {
-        return bytesMax;
+    LogLimits limits() {
+        return limits;
     }
 
-    void bytesMax(long bytes) {
-        bytesMax = bytes;
+    JournalReads reads() {
+        return reads;
+    }
+
+    LogMemoryPolicy memoryPolicy() {
+        return memoryPolicy;
+    }
+
+    /** The heap that evicted entries still take: in the journal's index, in reads, and waiting in the Machine. */
+    long evictedHeapBytes() {
+        return tail.indexBytesAfter(0) + reads.bytes() + applyWindow.waitingBytesUpTo(tail.evictedTo());
     }
 
     LinkWindows links() {
@@ -196,11 +206,15 @@ final class LogState {
     }
 
     void emit(Effect effect) {
+        if (effect instanceof Effect.Write write) {
+            tail.countRecords(1 + write.preceding().size());
+        }
         effects.add(effect);
     }
 
-    /** Removes and returns the effects of the current message, in order. */
+    /** Ends the current message: evicts what exceeds the heap limit, and removes and returns the effects, in order. */
     List<Effect> takeEffects() {
+        memoryPolicy.evict();
         if (effects.isEmpty()) {
             return List.of();
         }
@@ -237,6 +251,7 @@ final class LogState {
     void dropTo(long index) {
         tail.dropTo(index);
         members.dropTo(index);
+        reads.dropTo(index);
     }
 
     /**
@@ -256,6 +271,7 @@ final class LogState {
         members.restart(at, last.index());
         commit = last.index();
         applyWindow.suspend();
+        reads.dropTo(last.index());
         tellMembers(before);
         return sequence;
     }
@@ -298,12 +314,16 @@ final class LogState {
         return applyWindow.applied();
     }
 
-    private void feedMachine() {
-        for (List<Entry> next = applyWindow.next(tail, commit);
-                !next.isEmpty();
-                next = applyWindow.next(tail, commit)) {
+    void feedMachine() {
+        for (List<Entry> next = nextForMachine(); !next.isEmpty(); next = nextForMachine()) {
             emit(new Effect.Committed(next, leading));
         }
+    }
+
+    private List<Entry> nextForMachine() {
+        return applyWindow.needsEvicted(tail)
+                ? applyWindow.next(reads, limits.readBytes())
+                : applyWindow.next(tail, commit, limits.applyWindowBytes());
     }
 
     private void tellMembers(ConfigurationHistory.Since before) {

@@ -2,20 +2,31 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.EvictedEntries;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.LogOutline;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the entries after the base in memory. All are packed into arrays, and the most recent are also cached as
- * objects. Operations on recent entries cost O(1) or O(terms), except truncation. An older entry costs O(log entries)
- * and a copy. Indexes have no gaps and terms never decrease (§5.3). On the hot path. Not thread-safe.
+ * Holds the entries after the base. The oldest may be evicted, which leaves their terms and approximate sizes. The
+ * others are packed into arrays, and the most recent are also cached as objects. Operations on recent entries cost O(1)
+ * or O(terms), except truncation. An older entry costs O(log entries) and a copy. Indexes have no gaps and terms never
+ * decrease (§5.3). On the hot path. Not thread-safe.
  */
 final class LogTail {
     private long recentBytesEnough;
     private EntryId base;
     private final PackedEntries packed;
+    private final EvictedEntries evicted;
+
+    /** The last index that is not in the heap; at least the base. */
+    private long evictedTo;
+
+    /** About how many journal records were written with the entries in the heap. */
+    private long records;
     /** The cached entries. The cache grows to twice its target size, so that entries are evicted in bulk. */
     private final ArrayList<Entry> recent = new ArrayList<>();
 
@@ -30,14 +41,23 @@ final class LogTail {
     /**
      * Creates the tail from recovered entries.
      *
-     * @param base the last entry before them
+     * @param base the last entry before the outline
+     * @param outline the evicted entries, which precede the others
      * @param recentBytes the cache size, which should cover what followers and the Machine need while they keep up
      */
-    LogTail(EntryId base, List<Entry> recovered, long recentBytes) {
+    LogTail(EntryId base, LogOutline outline, List<Entry> recovered, long recentBytes) {
         this.recentBytesEnough = recentBytes;
         this.base = base;
-        this.last = base;
-        this.packed = new PackedEntries(base.index() + 1);
+        this.last = outline.lastOr(base);
+        this.evicted = new EvictedEntries(outline.spans());
+        this.evictedTo = last.index();
+        this.records = recovered.size();
+        this.packed = new PackedEntries(evictedTo + 1);
+        for (LogOutline.Span span : outline.spans()) {
+            if (starts.isEmpty() || starts.get(starts.size() - 1).term() != span.term()) {
+                starts.add(new EntryId(span.first(), span.term()));
+            }
+        }
         append(recovered);
         cached = List.of();
     }
@@ -57,10 +77,53 @@ final class LogTail {
 
     /** The sum of {@link Entry#size} over the tail. */
     long bytes() {
-        return packed.bytes();
+        return packed.bytes() + evictedBytes();
     }
 
-    /** The same, plus the arrays kept for reuse. */
+    long evictedBytes() {
+        return evicted.bytesAfter(0);
+    }
+
+    /** The size of the entries after any index. */
+    long bytesAfter(long index) {
+        return index <= evictedTo ? packed.bytes() + evicted.bytesAfter(index) : packed.bytesAfter(index);
+    }
+
+    /** The heap that it takes to find the evicted entries after any index in the journal. */
+    long indexBytesAfter(long index) {
+        return evicted.indexBytesAfter(index);
+    }
+
+    long evictedTo() {
+        return evictedTo;
+    }
+
+    void countRecords(int written) {
+        records += written;
+    }
+
+    /** Frees the entries up to this index, which must be committed and durable. */
+    void evictTo(long index) {
+        if (index > evictedTo) {
+            long indexBytes = EvictedEntries.indexBytesPerEntry(records, last.index() - evictedTo);
+            for (long next = evictedTo + 1; next <= index; next++) {
+                evicted.add(next, term(next), packed.size(next), indexBytes);
+            }
+            release(index);
+        }
+    }
+
+    private void release(long index) {
+        if (index > evictedTo) {
+            forgetRecent(0, Math.max(0, position(index + 1)));
+            packed.dropTo(index);
+            records -= records * (index - evictedTo) / (last.index() - evictedTo);
+            evictedTo = index;
+            cached = List.of();
+        }
+    }
+
+    /** The size of the entries in the heap, plus the arrays kept for reuse. */
     long memoryBytes() {
         return packed.bytes() + packed.spareBytes();
     }
@@ -196,8 +259,8 @@ final class LogTail {
     /** Drops the entries up to this index, which becomes the base. */
     void dropTo(long index) {
         EntryId next = id(index);
-        forgetRecent(0, Math.max(0, position(index + 1)));
-        packed.dropTo(index);
+        release(index);
+        evicted.dropTo(index);
         @Nullable EntryId first = index < last.index() ? new EntryId(index + 1, term(index + 1)) : null;
         base = next;
         starts.removeIf(start -> start.index() <= index);
@@ -212,6 +275,9 @@ final class LogTail {
         recent.clear();
         recentBytes = 0;
         packed.restart(snapshot.index() + 1);
+        evicted.dropTo(Long.MAX_VALUE);
+        evictedTo = snapshot.index();
+        records = 0;
         starts.clear();
         base = snapshot;
         last = snapshot;
@@ -220,7 +286,27 @@ final class LogTail {
 
     /** The lowest index, at least the base, after which the entries up to {@code end} fit into {@code bytesMax}. */
     long indexBefore(long end, long bytesMax) {
-        return packed.firstWithin(base.index(), end, bytesMax) - 1;
+        long inHeap = packed.firstWithin(evictedTo, end, bytesMax) - 1;
+        if (inHeap > evictedTo || evicted.isEmpty()) {
+            return inHeap;
+        }
+        long later = bytesAfter(end);
+        return firstEvicted(index -> bytesAfter(index) - later <= bytesMax);
+    }
+
+    /** The lowest index from the base on that meets a monotonic condition, or else the last evicted one. */
+    long firstEvicted(LongPredicate condition) {
+        long low = base.index();
+        long high = evictedTo;
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (condition.test(middle)) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
     }
 
     /** The entries from {@code first} to at most {@code end}, as many as fit into the bytes, but at least one. */

@@ -35,9 +35,42 @@ public record LogView(
      * The log's memory use.
      *
      * @param queued the size of the queued proposals
-     * @param bytesMax {@code murmuration.log-bytes-max}, or this log's share while the node is short of memory
+     * @param usage the limit that the log is closest to
+     * @param retained the size of all entries, in the heap or not
      */
-    public record Room(long bytes, long queued, long bytesMax, boolean shared) {}
+    public record Room(long bytes, long queued, Usage usage, long retained) {}
+
+    /** A limit of the log's size. */
+    public enum Limit {
+        HEAP("murmuration.log-bytes-max"),
+        NODE_HEAP("its share of murmuration.all-groups-bytes-max"),
+        DISK("its share of murmuration.log-disk-bytes-max");
+
+        private final String setting;
+
+        Limit(String setting) {
+            this.setting = setting;
+        }
+
+        public String setting() {
+            return setting;
+        }
+    }
+
+    /** How much counts against a limit at which a leader refuses commands. */
+    public record Usage(long bytes, long bytesMax, Limit limit) {
+        public double ratio() {
+            return (double) bytes / Math.max(1, bytesMax);
+        }
+
+        boolean isExceeded() {
+            return bytes > bytesMax;
+        }
+
+        Usage orFuller(Usage other) {
+            return other.ratio() > ratio() ? other : this;
+        }
+    }
 
     /**
      * The part of the view that only a leader has.
@@ -96,10 +129,10 @@ public record LogView(
                 state.commit(),
                 state.prefix().index(),
                 new Room(
-                        state.tail().bytes(),
+                        state.tail().bytes() - state.tail().evictedBytes() + state.evictedHeapBytes(),
                         proposals.queueBytes(),
-                        state.bytesMax(),
-                        state.bytesMax() < state.settings().logBytesMax()),
+                        state.limits().usage(0),
+                        state.tail().bytes()),
                 state.durability().oldest(now),
                 members.inForce(),
                 members.whyOutside(),

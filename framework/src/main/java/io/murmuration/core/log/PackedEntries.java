@@ -211,6 +211,16 @@ final class PackedEntries {
         return chunk.sizes[place] - chunk.before(place);
     }
 
+    /** The size of the entries after any index. */
+    long bytesAfter(long index) {
+        long sum = 0;
+        for (int at = chunks.size() - 1; at >= 0 && chunks.get(at).last() > index; at--) {
+            Chunk chunk = chunks.get(at);
+            sum += chunk.before(chunk.count) - chunk.before((int) Math.max(chunk.dropped, index + 1 - chunk.first));
+        }
+        return sum;
+    }
+
     /** Removes all entries from this index on. */
     void truncate(long from) {
         while (!chunks.isEmpty() && newest().first + newest().dropped >= from) {

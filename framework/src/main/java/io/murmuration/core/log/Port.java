@@ -9,6 +9,8 @@ public interface Port {
     /** Hands a record to the Store, whose {@code Written} comes back as {@link ReplicatedLog#written}. */
     void write(Effect.Write effect);
 
+    void read(Effect.Read effect);
+
     void fenced(Effect.Fenced effect);
 
     void termSeen(Effect.TermSeen effect);

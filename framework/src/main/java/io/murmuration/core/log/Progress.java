@@ -67,12 +67,9 @@ final class Progress {
     private long told;
     private long newsAt = Deadline.NEVER;
     private boolean reported;
-    /** The index of the snapshot that it is pulling or has pulled; 0 once it has caught up after that. */
-    private long pulled;
-
+    private final Refill refill = new Refill();
     private long pulledAt;
-    /** The index that it must reach to count as caught up after a snapshot. */
-    private long catchUpIndex;
+
     /** When it last made progress. */
     private long movedAt;
 
@@ -111,6 +108,10 @@ final class Progress {
 
     CatchUpPacer pacer() {
         return pacer;
+    }
+
+    Refill refill() {
+        return refill;
     }
 
     RoundTrips trips() {
@@ -187,7 +188,7 @@ final class Progress {
 
     /** Whether it has begun to pull a snapshot and has not caught up yet. */
     boolean pulls() {
-        return pulled > 0;
+        return refill.snapshot() > 0;
     }
 
     /** Marks it as a member. */
@@ -310,9 +311,6 @@ final class Progress {
             movedAt = now;
         }
         learn(full ? null : asked);
-        if (match >= catchUpIndex) {
-            pulled = 0;
-        }
         if (full) {
             // An immediate resend would be refused immediately, in a busy loop.
             roomBytes = WINDOW_MESSAGES * (long) LinkWindow.PIECE_BYTES_MIN;
@@ -322,7 +320,7 @@ final class Progress {
         if (state == State.SNAPSHOTTING) {
             if (match >= tail.base().index()) {
                 forgetFlights();
-                catchUpIndex = tail.lastIndex();
+                refill.beginRound(match, tail.lastIndex(), now);
                 state = State.REPLICATING;
                 next = match + 1;
                 told = 0;
@@ -405,17 +403,16 @@ final class Progress {
     void pulled(long snapshot, long last, long now) {
         heard(now);
         movedAt = now;
-        pulled = snapshot;
+        refill.pulled(snapshot, last, now);
         pulledAt = now;
-        catchUpIndex = last;
     }
 
     /**
-     * The index after which it still needs entries, or {@link CompactedPrefix#NO_PIN}. The pin holds from its first
-     * pull until it reaches the leader's last index at the end of the pull, so that compaction cannot overtake it
-     * repeatedly. It lapses if the follower is silent for the timeout.
+     * The index after which it still needs entries, or {@link CompactedPrefix#NO_PIN}. The pin holds during a
+     * {@link Refill}. It lapses if the follower is silent for the timeout.
      */
     long pin(long timeout, long now) {
+        long pulled = refill.snapshot();
         long sign = state == State.SNAPSHOTTING ? pulledAt : heardAt;
         boolean waitedFor = pulled > 0 && state != State.DAMAGED && now - sign < timeout;
         // A repeated offer can make it pull a newer snapshot after it has installed one and is being sent entries.

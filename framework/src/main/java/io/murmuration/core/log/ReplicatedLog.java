@@ -47,7 +47,6 @@ public final class ReplicatedLog {
     private @Nullable Leader leader;
     private final DeferredRequest deferred = new DeferredRequest();
     private final MembersDesk members;
-    private final LogMemoryPolicy memoryPolicy;
     private boolean reportsLeadership;
 
     /**
@@ -61,7 +60,7 @@ public final class ReplicatedLog {
         this.state = new LogState(self, settings, recovered);
         this.follower = new Follower(state, CLOSED);
         this.members = new MembersDesk(state, () -> leader);
-        this.memoryPolicy = new LogMemoryPolicy(state);
+        state.memoryPolicy().share(Long.MAX_VALUE, false);
     }
 
     /**
@@ -280,7 +279,27 @@ public final class ReplicatedLog {
 
     /** Sets this log's share of the node's memory; see {@link LogMemoryPolicy#share}. */
     public List<Effect> share(long bytes, boolean strict, long now) {
-        memoryPolicy.share(bytes, strict, pin(now), now);
+        state.memoryPolicy().share(bytes, strict);
+        state.memoryPolicy().compact(pin(now), now);
+        return state.takeEffects();
+    }
+
+    /**
+     * Sets this log's share of the node's disk.
+     *
+     * @param equalShare what each log would get if all needed it
+     * @param bytesMax that, or more while other logs leave room
+     */
+    public List<Effect> shareDisk(long equalShare, long bytesMax, long now) {
+        state.limits().shareDisk(equalShare, bytesMax);
+        state.memoryPolicy().compact(pin(now), now);
+        return state.takeEffects();
+    }
+
+    /** Handles the result of {@link Effect.Read}, which has no entries if the read has failed. */
+    public List<Effect> entriesRead(long number, List<Entry> entries, @Nullable String failure, long now) {
+        state.reads().ended(number, entries, failure, now);
+        resumeReaders(now);
         return state.takeEffects();
     }
 
@@ -359,6 +378,9 @@ public final class ReplicatedLog {
      */
     public List<Effect> wake(long now) {
         state.durability().check(now);
+        if (state.reads().resumes(now)) {
+            resumeReaders(now);
+        }
         if (Deadline.due(state.metadata().wakeAt(), now)) {
             state.metadata().flush(now);
         }
@@ -372,6 +394,7 @@ public final class ReplicatedLog {
     public long wakeAt() {
         long at = Deadline.earlier(
                 state.durability().writeDeadline(), state.metadata().wakeAt());
+        at = Deadline.earlier(at, state.reads().wakeAt());
         return leader == null ? at : Deadline.earlier(at, leader.wakeAt());
     }
 
@@ -390,12 +413,12 @@ public final class ReplicatedLog {
         return state.prefix().index();
     }
 
-    /** {@return the last entry before those in memory, or {@link EntryId#NONE}} */
+    /** {@return the last entry before the log, or {@link EntryId#NONE}} */
     public EntryId base() {
         return state.tail().base();
     }
 
-    /** {@return the end of the log in memory} */
+    /** {@return the end of the log} */
     public EntryId last() {
         return state.tail().last();
     }
@@ -410,9 +433,29 @@ public final class ReplicatedLog {
         return state.commit();
     }
 
-    /** {@return the size of the log in memory, as {@link Entry#size} counts, plus the arrays kept for reuse} */
+    /** {@return the size of the log in memory, as {@link Entry#size} counts, with spare arrays, reads and the index} */
     public long bytes() {
-        return state.tail().memoryBytes();
+        return state.tail().memoryBytes() + state.evictedHeapBytes();
+    }
+
+    /** {@return the limit of {@link #bytes}, as far as entries are committed and durable} */
+    public long bytesMax() {
+        return state.limits().heapBytes();
+    }
+
+    /** {@return the size of all entries after the base, in the heap or not} */
+    public long retainedBytes() {
+        return state.tail().bytes();
+    }
+
+    /** {@return the last index whose entry is not in the heap; at least that of {@link #base}} */
+    public long evictedTo() {
+        return state.tail().evictedTo();
+    }
+
+    /** {@return the id of the entry at an index from {@link #base} to {@link #last}} */
+    public EntryId id(long index) {
+        return state.tail().id(index);
     }
 
     /** {@return access to the configuration and membership changes} */
@@ -435,9 +478,17 @@ public final class ReplicatedLog {
         return leader == null ? new TreeMap<>() : leader.matched();
     }
 
-    /** {@return the entry at an index after {@link #base}, up to {@link #last}} */
+    /** {@return the entry at an index after {@link #evictedTo}, up to {@link #last}} */
     public Entry entry(long index) {
         return state.tail().entry(index);
+    }
+
+    private void resumeReaders(long now) {
+        state.forks().compareEvicted();
+        state.feedMachine();
+        if (leader != null) {
+            leader.entriesRead(now);
+        }
     }
 
     private void request(Peer from, AppendEntries request, long now) {
@@ -477,6 +528,7 @@ public final class ReplicatedLog {
             leader.end(null);
             leader = null;
             state.leading(false);
+            state.reads().forgetFollowers();
             reportLeadership();
         }
     }

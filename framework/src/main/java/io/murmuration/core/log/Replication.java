@@ -198,6 +198,9 @@ final class Replication {
             pingAnswered(progress, now);
             return;
         }
+        if (progress.state() != Progress.State.SNAPSHOTTING) {
+            progress.refill().matched(message.matched(), state, now);
+        }
         progress.matched(message.sequence(), message.matched(), state.tail(), timeout(), now);
         dismiss(now);
     }
@@ -329,10 +332,26 @@ final class Replication {
         long pin = CompactedPrefix.NO_PIN;
         for (Progress progress : followers.values()) {
             if (!progress.leaving()) {
-                pin = Math.min(pin, progress.pin(PULL_TIMEOUTS * timeout(), now));
+                pin = Math.min(pin, withinLimits(progress, progress.pin(PULL_TIMEOUTS * timeout(), now)));
             }
         }
         return pin;
+    }
+
+    /** A follower that needs more than the log may retain pins nothing, because a part would be of no use to it. */
+    private long withinLimits(Progress progress, long pin) {
+        long floor = Math.min(state.limits().floor(), state.prefix().index());
+        if (pin >= floor) {
+            return pin;
+        } else if (progress.refill().snapshot() >= floor) {
+            return progress.refill().snapshot();
+        }
+        if (pin >= state.tail().base().index() && progress.refill().reportOverflow()) {
+            state.emit(new Effect.Warn(progress.peer() + " needs the log after index " + pin + ", which has outgrown "
+                    + state.limits().floorSetting() + ", so it will need a newer snapshot. If this recurs, raise that"
+                    + " limit, reduce the load, or give that node a faster link or disk."));
+        }
+        return CompactedPrefix.NO_PIN;
     }
 
     void wake(long now) {
@@ -447,16 +466,30 @@ final class Replication {
         CatchUpPacer pacer = progress.pacer();
         while (progress.windowOpen() && progress.next() <= tail.lastIndex()) {
             long bytesMax = Math.min(MESSAGE_BYTES, progress.roomBytes() / Progress.WINDOW_MESSAGES);
+            boolean evicted = progress.next() <= tail.evictedTo();
+            if (evicted && readBack(progress, 0).isEmpty()) {
+                break;
+            }
             if (lags(progress)) {
-                bytesMax = tail.sliceBytes(progress.next(), Math.min(bytesMax, pacer.pieceBytes(now)));
+                long piece = Math.min(bytesMax, pacer.pieceBytes(now));
+                bytesMax = evicted ? Entry.size(readBack(progress, piece)) : tail.sliceBytes(progress.next(), piece);
                 if (!pacer.admit(progress.nextSequence(), bytesMax, now)) {
                     return;
                 }
                 progress.paced();
             }
-            send(progress, tail.slice(progress.next(), tail.lastIndex(), bytesMax), now);
+            if (evicted) {
+                send(progress, readBack(progress, bytesMax), now);
+                state.reads().consumed(progress.peer(), progress.next() - 1);
+            } else {
+                send(progress, tail.slice(progress.next(), tail.lastIndex(), bytesMax), now);
+            }
         }
         pacer.stopWaiting();
+    }
+
+    private List<Entry> readBack(Progress progress, long bytesMax) {
+        return state.reads().slice(progress.peer(), progress.next(), bytesMax);
     }
 
     /** Whether a quorum is well ahead of this follower, so that pacing it delays no commit. */
@@ -479,7 +512,9 @@ final class Replication {
     private void probe(Progress progress, boolean spoke, long now) {
         overtaken(progress);
         List<Entry> entries = List.of();
-        if (spoke && progress.next() <= state.tail().lastIndex()) {
+        if (spoke
+                && progress.next() > state.tail().evictedTo()
+                && progress.next() <= state.tail().lastIndex()) {
             List<Entry> batch = state.tail().slice(progress.next(), state.tail().lastIndex(), PROBE_BYTES);
             entries = Entry.size(batch) <= PROBE_BYTES ? batch : entries;
         }

@@ -61,4 +61,18 @@ public record Entry(EntryId id, long timeMillis, Payload payload) {
         }
         return size;
     }
+
+    /** {@return a copy of as many of the first entries as fit into the size, but at least one if there is any} */
+    public static List<Entry> prefix(List<Entry> entries, long bytesMax) {
+        int count = 0;
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.size();
+            if (count > 0 && bytes > bytesMax) {
+                break;
+            }
+            count++;
+        }
+        return List.copyOf(entries.subList(0, count));
+    }
 }

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param founded the initial members, at index 0, which every replica keeps for as long as it belongs to the group;
  *     {@link Members#NONE} without a group
  * @param baseMembers the configuration at {@code base}
- * @param entries the log after the base, without a gap
+ * @param entries the log after the base and the evicted entries, without a gap
  * @param metadata the commit index, the lineage, and any halt or tombstone
+ * @param evicted the entries after the base that were left in the journal
  */
 public record Recovered(
         @Nullable UUID incarnation,
@@ -25,11 +26,25 @@ public record Recovered(
         Members founded,
         Members baseMembers,
         List<Entry> entries,
-        ReplicaMetadata metadata) {
+        ReplicaMetadata metadata,
+        LogOutline evicted) {
 
     /** An empty store. */
     public static final Recovered NOTHING =
             new Recovered(null, null, Ballot.NONE, EntryId.NONE, Members.NONE, List.of());
+
+    /** A journal whose entries are all in the heap. */
+    public Recovered(
+            @Nullable UUID incarnation,
+            @Nullable UUID group,
+            Ballot ballot,
+            EntryId base,
+            Members founded,
+            Members baseMembers,
+            List<Entry> entries,
+            ReplicaMetadata metadata) {
+        this(incarnation, group, ballot, base, founded, baseMembers, entries, metadata, LogOutline.EMPTY);
+    }
 
     /**
      * A journal without metadata.
@@ -85,7 +100,9 @@ public record Recovered(
 
     /** {@return the last entry of the log} */
     public EntryId last() {
-        return entries.isEmpty() ? base : entries.get(entries.size() - 1).id();
+        return entries.isEmpty()
+                ? evicted.lastOr(base)
+                : entries.get(entries.size() - 1).id();
     }
 
     /** {@return the index up to which the log is known to be committed} */
@@ -99,12 +116,20 @@ public record Recovered(
      * @return that of the last configuration entry, or that at the base if there is none
      */
     public Members members() {
-        for (int at = entries.size() - 1; at >= 0; at--) {
-            if (entries.get(at).payload() instanceof Payload.MembersSet set) {
-                return set.members();
+        return membersAt(Long.MAX_VALUE);
+    }
+
+    /** {@return the configuration at an index from the base on} */
+    public Members membersAt(long index) {
+        Members members = baseMembers;
+        for (List<Entry> part : List.of(evicted.configurations(), entries)) {
+            for (Entry entry : part) {
+                if (entry.index() <= index && entry.payload() instanceof Payload.MembersSet set) {
+                    members = set.members();
+                }
             }
         }
-        return baseMembers;
+        return members;
     }
 
     /** Copies the list. */

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * corrupt and replay fails; it never guesses or truncates. Not thread-safe.
  */
 public final class Replay {
+    /** How much of its committed log a starting replica keeps in the heap. It reads the rest back when needed. */
+    public static final long STARTUP_BYTES = 16 << 10;
+
+    private final long keptBytes;
     private @Nullable UUID incarnation;
     private @Nullable UUID group;
     private Ballot ballot = Ballot.NONE;
@@ -27,7 +31,7 @@ public final class Replay {
     private Members initialMembers = Members.NONE;
     private Members baseMembers = Members.NONE;
     /** Contiguous, but there may be a gap between the base and the first entry: see {@link #detached}. */
-    private final List<Entry> entries = new ArrayList<>();
+    private final ReplayedEntries entries = new ReplayedEntries();
     /** Entries up to this index were kept after a snapshot but are not in the journal. A later base must cover them. */
     private long missingUpTo;
 
@@ -39,6 +43,16 @@ public final class Replay {
     private final List<StoreRecord.ResultsNoted> results = new ArrayList<>();
     private final Map<Long, StoreRecord.StateNoted> statesByShape = new TreeMap<>();
 
+    /** Creates a replay that keeps all entries. */
+    public Replay() {
+        this(Long.MAX_VALUE);
+    }
+
+    /** Creates a replay that keeps this much of the committed entries, and a {@link LogOutline} of the older ones. */
+    public Replay(long keptBytes) {
+        this.keptBytes = keptBytes;
+    }
+
     /**
      * Processes the next journal record.
      *
@@ -46,6 +60,7 @@ public final class Replay {
      * @throws InvariantViolation if it is inconsistent with earlier records
      */
     public void add(StoreRecord record) {
+        entries.countRecord();
         if (record instanceof EntriesAppended appended) {
             append(appended.entries());
         } else if (record instanceof BallotCast cast) {
@@ -64,6 +79,9 @@ public final class Replay {
             keep(installed.kept());
         } else if (record instanceof StoreRecord.CommitNoted noted) {
             commit = Math.max(commit, noted.index());
+            if (keptBytes < Long.MAX_VALUE) {
+                entries.evict(commit, keptBytes);
+            }
         } else if (record instanceof StoreRecord.ResultsNoted noted) {
             results.add(noted);
         } else if (record instanceof StoreRecord.StateNoted noted) {
@@ -109,7 +127,16 @@ public final class Replay {
                         .filter(state -> state.index() > base.index())
                         .toList());
         ReplicaMetadata metadata = new ReplicaMetadata(commit, lineage, halt, erased, restored, noted);
-        return new Recovered(incarnation, group, ballot, base, initialMembers, baseMembers, entries, metadata);
+        return new Recovered(
+                incarnation,
+                group,
+                ballot,
+                base,
+                initialMembers,
+                baseMembers,
+                entries.held(),
+                metadata,
+                entries.outline());
     }
 
     private void erase(StoreRecord.Erased tombstone) {
@@ -142,9 +169,7 @@ public final class Replay {
                 detached || from <= end().index() + 1,
                 () -> "The journal continues at index " + from + " after " + end() + ": entries are missing.");
         missingUpTo = Math.min(missingUpTo, from - 1);
-        if (!entries.isEmpty()) {
-            entries.subList((int) Math.max(0, from - first()), entries.size()).clear();
-        }
+        entries.truncate(from);
         for (Entry entry : appended) {
             EntryId previous = end();
             boolean begins = detached && entries.isEmpty();
@@ -175,11 +200,10 @@ public final class Replay {
                 end().index() >= base.index(),
                 () -> "The journal drops the prefix up to " + base + ", but its entries range from " + first() + " to "
                         + end() + ".");
-        int dropped = (int) (base.index() + 1 - first());
         require(
-                dropped == 0 || entries.get(dropped - 1).id().equals(base),
+                first() > base.index() || entries.id(base.index()).equals(base),
                 () -> "The journal drops the prefix up to " + base + ", but holds another entry there.");
-        entries.subList(0, dropped).clear();
+        entries.dropTo(base.index());
     }
 
     /** Keeps the entries that were kept when the snapshot was installed. Replay does not decide that again. */
@@ -196,13 +220,12 @@ public final class Replay {
             missingUpTo = kept.index();
             return;
         }
-        int end = (int) (kept.index() + 1 - first());
-        EntryId held = entries.get(end - 1).id();
+        EntryId held = entries.id(kept.index());
         require(
                 held.equals(kept),
                 () -> "The journal keeps " + kept + " after a snapshot, but holds " + held + " there.");
-        entries.subList(end, entries.size()).clear();
-        entries.subList(0, (int) Math.max(0, base.index() + 1 - first())).clear();
+        entries.truncate(kept.index() + 1);
+        entries.dropTo(base.index());
     }
 
     /**
@@ -214,11 +237,11 @@ public final class Replay {
     }
 
     private long first() {
-        return entries.get(0).index();
+        return entries.first();
     }
 
     private EntryId end() {
-        return entries.isEmpty() ? base : entries.get(entries.size() - 1).id();
+        return entries.isEmpty() ? base : entries.last();
     }
 
     private static UUID same(String what, @Nullable UUID known, UUID found) {

@@ -92,9 +92,9 @@ public record StartingPoint(Recovered recovered, State state, List<StoreRecord> 
     }
 
     private static boolean covers(Recovered journal, EntryId last) {
-        long position = last.index() - journal.base().index() - 1;
+        long position = last.index() - journal.evicted().lastOr(journal.base()).index() - 1;
         if (position < 0) {
-            return last.equals(journal.base());
+            return last.equals(journal.base()) || journal.evicted().holds(last);
         }
         List<Entry> entries = journal.entries();
         return position < entries.size() && entries.get((int) position).id().equals(last);

@@ -138,7 +138,8 @@ final class ThrottledGroup {
         }
 
         @Override
-        public void toStore(StoreMessage.Write write) {
+        public void toStore(StoreMessage message) {
+            StoreMessage.Write write = (StoreMessage.Write) message;
             toElection(new StoreMessage.Written(write.owner(), write.sequence()));
         }
 

@@ -372,7 +372,7 @@ class GatewayTest {
                                 29,
                                 28,
                                 20,
-                                new LogView.Room(5_000, 0, 1 << 20, false),
+                                new LogView.Room(5_000, 0, new LogView.Usage(0, 1 << 20, LogView.Limit.HEAP), 5_000),
                                 0,
                                 members,
                                 null,

@@ -15,6 +15,7 @@ import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.StoreMessage.Owner;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.LogDiskBudget;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.transport.RemoteSender;
 import io.murmuration.core.apply.TestCodec;
@@ -70,6 +71,7 @@ class LogActorTest {
     private final ActorRef<LogMessage> log = KIT.spawn(LogActor.create(
             context(otherLog.ref(), askersGateway.ref()),
             new LinkWindows(),
+            new LogDiskBudget(Long.MAX_VALUE),
             new TestCodec(),
             Till.machine().options(),
             false));
@@ -326,6 +328,7 @@ class LogActorTest {
         BehaviorTestKit<LogMessage> kit = BehaviorTestKit.create(LogActor.create(
                 context(far.getRef(), askersGateway.ref()),
                 new LinkWindows(),
+                new LogDiskBudget(Long.MAX_VALUE),
                 new TestCodec(),
                 Till.machine().options(),
                 false));

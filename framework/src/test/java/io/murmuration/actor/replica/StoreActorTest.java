@@ -16,6 +16,7 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.StoreMessage.Owner;
 import io.murmuration.actor.metrics.GroupRecorder;
+import io.murmuration.core.log.Logs;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -26,6 +27,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -191,6 +193,33 @@ class StoreActorTest {
 
         assertThat(parent.expectMessageClass(StoreMessage.Failed.class).why()).contains("ends at index 2");
         assertThat(JOURNAL.persistedInStorage(id)).hasSize(2);
+    }
+
+    /** Small records let the pages grow, so that the large ones end a page early. */
+    @Test
+    void recoversALongJournalWithoutItsEntriesAndReadsThemBack() {
+        List<Entry> entries = new ArrayList<>();
+        List<Object> records = new ArrayList<>(List.of(ballot(1)));
+        for (int index = 1; index <= 300; index++) {
+            Payload command = new Payload.Proposed(1, index, 1, Logs.command(index > 250 ? 100_000 : 10));
+            entries.add(new Entry(new EntryId(index, 1), 0, command));
+            records.add(new StoreRecord.EntriesAppended(entries.subList(index - 1, index)));
+            records.add(new StoreRecord.CommitNoted(index - 1));
+        }
+        JOURNAL.persistForRecovery(id, records);
+
+        ActorRef<StoreMessage> store = started();
+        introduce(store);
+        Recovered recovered = parent.expectMessageClass(StoreMessage.Loaded.class, Duration.ofSeconds(30))
+                .recovered();
+        assertThat(recovered.entries()).extracting(Entry::index).containsExactly(300L);
+
+        JOURNAL.failNextRead(id);
+        store.tell(new StoreMessage.Read(1, 100, 299, 250_000));
+        assertThat(log.expectMessageClass(StoreMessage.EntriesRead.class).failure())
+                .isNotNull();
+        store.tell(new StoreMessage.Read(2, 100, 299, 250_000));
+        log.expectMessage(new StoreMessage.EntriesRead(2, entries.subList(99, 252), null));
     }
 
     @Test

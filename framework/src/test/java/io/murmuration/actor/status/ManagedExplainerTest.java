@@ -43,7 +43,7 @@ final class ManagedExplainerTest {
                 log.durable(),
                 log.commit(),
                 log.snapshot(),
-                new LogView.Room(0, queuedBytes, 1 << 20, false),
+                new LogView.Room(0, queuedBytes, new LogView.Usage(0, 1 << 20, LogView.Limit.HEAP), 0),
                 0,
                 log.members().withFeatureLevel(level),
                 null,

@@ -78,6 +78,6 @@ class TableExplainerTest {
         situation.snapshots = new SnapshotsView(null, List.of(), new SnapshotsView.Failure(1, "it is too large"));
 
         assertThat(message(HEAP, Kind.SNAPSHOT_FAILED)).contains("murmuration.entities.storage = disk");
-        assertThat(message(disk(false), Kind.SNAPSHOT_FAILED)).endsWith("murmuration.log-bytes-max.");
+        assertThat(message(disk(false), Kind.SNAPSHOT_FAILED)).endsWith("or its memory limit.");
     }
 }

@@ -18,11 +18,11 @@ class ApplyWindowTest {
     void waitsForTheMachine() {
         LogTail tail = Logs.tail(EntryId.NONE, Logs.entries(1, 1, 1));
 
-        assertThat(applyWindow.next(tail, 2)).isEmpty();
+        assertThat(applyWindow.next(tail, 2, ApplyWindow.WINDOW_BYTES)).isEmpty();
         applyWindow.machineReady(1);
 
-        assertThat(applyWindow.next(tail, 2)).isEqualTo(Logs.entries(2, 1));
-        assertThat(applyWindow.next(tail, 2)).isEmpty();
+        assertThat(applyWindow.next(tail, 2, ApplyWindow.WINDOW_BYTES)).isEqualTo(Logs.entries(2, 1));
+        assertThat(applyWindow.next(tail, 2, ApplyWindow.WINDOW_BYTES)).isEmpty();
     }
 
     @Test
@@ -30,7 +30,7 @@ class ApplyWindowTest {
         LogTail tail = Logs.tail(EntryId.NONE, Logs.entries(1, 1, 1, 1));
         applyWindow.machineReady(0);
 
-        assertThat(applyWindow.next(tail, 2)).isEqualTo(Logs.entries(1, 1, 1));
+        assertThat(applyWindow.next(tail, 2, ApplyWindow.WINDOW_BYTES)).isEqualTo(Logs.entries(1, 1, 1));
     }
 
     @Test
@@ -65,7 +65,7 @@ class ApplyWindowTest {
     void refusesAnAppliedIndexThatIsAheadOfDeliveryOrDecreases() {
         LogTail tail = Logs.tail(EntryId.NONE, Logs.entries(1, 1, 1));
         applyWindow.machineReady(0);
-        applyWindow.next(tail, 1);
+        applyWindow.next(tail, 1, ApplyWindow.WINDOW_BYTES);
         applyWindow.applied(1);
 
         assertThatThrownBy(() -> applyWindow.applied(2)).isInstanceOf(InvariantViolation.class);
@@ -75,9 +75,9 @@ class ApplyWindowTest {
 
     private List<Entry> drain(LogTail tail, long commit) {
         List<Entry> fed = new ArrayList<>();
-        for (List<Entry> next = applyWindow.next(tail, commit);
+        for (List<Entry> next = applyWindow.next(tail, commit, ApplyWindow.WINDOW_BYTES);
                 !next.isEmpty();
-                next = applyWindow.next(tail, commit)) {
+                next = applyWindow.next(tail, commit, ApplyWindow.WINDOW_BYTES)) {
             fed.addAll(next);
         }
         return fed;

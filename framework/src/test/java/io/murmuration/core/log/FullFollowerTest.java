@@ -55,7 +55,13 @@ final class FullFollowerTest {
         follower.receive(peer("l"), next, 0);
         assertThat(follower.last().index()).isEqualTo(2_000);
 
-        follower.applied(1_500);
+        for (int index = 1; index <= 1_500; index++) {
+            List<Effect> effects = follower.applied(index);
+            while (!Logs.all(effects, Effect.Read.class).isEmpty()) {
+                Effect.Read read = Logs.one(effects, Effect.Read.class);
+                effects = follower.entriesRead(read.number(), Logs.read(entries, read), null, 0);
+            }
+        }
         follower.receive(peer("l"), next, 0);
         assertThat(follower.last().index()).isEqualTo(2_001);
     }

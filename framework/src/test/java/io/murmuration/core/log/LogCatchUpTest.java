@@ -31,12 +31,13 @@ final class LogCatchUpTest {
     private final class Pair {
         final ReplicatedLog leader;
         final ReplicatedLog follower = Logs.closed("a", Logs.members("a", "b", "l"), List.of());
+        final List<Entry> entries;
         boolean down;
         long proposed;
 
         Pair(int count, int bytes) {
             Encoded command = Logs.command(bytes);
-            List<Entry> entries = LongStream.rangeClosed(1, count)
+            entries = LongStream.rangeClosed(1, count)
                     .mapToObj(index -> new Entry(Logs.id(index, 1), 0, new Payload.Proposed(2, index, 1, command)))
                     .toList();
             leader = Logs.closed("l", Logs.members("a", "b", "l"), entries);
@@ -74,6 +75,9 @@ final class LogCatchUpTest {
         }
 
         void fromFollower(List<Effect> effects) {
+            for (Effect.Read read : Logs.all(effects, Effect.Read.class)) {
+                fromFollower(follower.entriesRead(read.number(), Logs.read(entries, read), null, link.now));
+            }
             for (Effect.Write write : Logs.all(effects, Effect.Write.class)) {
                 link.after(fsync, () -> fromFollower(follower.written(write.sequence(), link.now)));
             }
@@ -150,7 +154,8 @@ final class LogCatchUpTest {
         link.bytesPerSecond = 100_000_000;
         Pair pair = new Pair(8_000_000 / bytes, bytes);
         pair.follower.share(1 << 20, true, 0);
-        link.onTick(() -> pair.follower.applied(Math.min(pair.follower.commit(), 100 * link.now / MILLI / bytes)));
+        link.onTick(() -> pair.fromFollower(
+                pair.follower.applied(Math.min(pair.follower.commit(), 100 * link.now / MILLI / bytes))));
 
         link.runUntil(pair::caughtUp);
 

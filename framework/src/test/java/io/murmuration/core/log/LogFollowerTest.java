@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.driver.LogDiskBudget;
 import io.murmuration.actor.driver.LogDriver;
 import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.actor.driver.ReplicaHost;
@@ -348,7 +349,11 @@ class LogFollowerTest {
                     return 0L;
                 });
         LogDriver driver = new LogDriver(
-                new ReplicaId("g", Logs.GATEWAY_ID, peer("f")), log, new MemoryBudget(1 << 20, () -> 0), host);
+                new ReplicaId("g", Logs.GATEWAY_ID, peer("f")),
+                log,
+                new MemoryBudget(1 << 20, () -> 0),
+                new LogDiskBudget(Long.MAX_VALUE),
+                host);
         driver.receive(new LogMessage.NoteCommit(0));
         assertThat(told).doesNotContain(new GroupMessage.CommitNoted());
 

@@ -188,6 +188,11 @@ public final class LogGroup {
         }
 
         @Override
+        public void read(Effect.Read effect) {
+            throw new AssertionError("These logs fit into the heap, but one asks for " + effect + ".");
+        }
+
+        @Override
         public void fenced(Effect.Fenced effect) {
             fenced = effect;
         }

@@ -81,9 +81,9 @@ class LogMemoryPolicyTest {
 
         leader.share(1, true, 0);
         List<Effect> strict = leader.propose(Logs.GATEWAY, propose(1, 2 << 20, 1), now);
-        assertThat(leader.view(0).room().shared()).isTrue();
+        assertThat(leader.view(0).room().usage().limit()).isEqualTo(LogView.Limit.NODE_HEAP);
         leader.share(Long.MAX_VALUE, false, 0);
-        assertThat(leader.view(0).room().shared()).isFalse();
+        assertThat(leader.view(0).room().usage().limit()).isEqualTo(LogView.Limit.HEAP);
         List<Effect> free = leader.propose(Logs.GATEWAY, propose(2, 2 << 20, 1), now);
 
         assertThat(strict)

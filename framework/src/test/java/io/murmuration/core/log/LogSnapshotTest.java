@@ -219,18 +219,19 @@ class LogSnapshotTest {
     }
 
     @Test
-    void fullLogReleasesTheEntriesKeptForASilentFollower() {
+    void withoutAStoredCommitIndexEntriesAreRetainedOnlyUpToTheHeapLimit() {
         ReplicatedLog log = leaderThatDropped(3, 600);
         mismatch(log, "a", EntryId.NONE, 0);
         log.pulled(peer("a"), 3, 0);
         commitAll(log);
         log.compact(held(5, 1), 1);
 
-        List<Effect> during = log.propose(Logs.GATEWAY, Logs.propose(1, 300, 1), new Moment(1, 1));
-        List<Effect> later = log.propose(Logs.GATEWAY, Logs.propose(2, 300, 2), new Moment(11 * T, 1));
+        assertThat(refusals(log.propose(Logs.GATEWAY, Logs.propose(1, 300, 1), new Moment(1, 1))))
+                .isEmpty();
+        log.flush(1);
+        log.propose(Logs.GATEWAY, Logs.propose(2, 1, 2), new Moment(1, 1));
 
-        assertThat(refusals(during)).containsExactly(ClientRpc.Refusal.OVERLOADED);
-        assertThat(refusals(later)).isEmpty();
+        assertThat(log.base()).isEqualTo(id(5, 1));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.murmuration.core.model.ClientRpc.Proposal;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.LogOutline;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
@@ -69,7 +70,7 @@ public final class Logs {
     }
 
     static LogTail tail(EntryId base, List<Entry> entries) {
-        return new LogTail(base, entries, settings().recentBytes());
+        return new LogTail(base, LogOutline.EMPTY, entries, settings().recentBytes());
     }
 
     public static LogSettings settings() {
@@ -183,5 +184,10 @@ public final class Logs {
             ids.add(log.entry(index).id());
         }
         return ids;
+    }
+
+    /** What a journal with these entries, from index 1 on, returns. */
+    static List<Entry> read(List<Entry> entries, Effect.Read read) {
+        return Entry.prefix(entries.subList((int) read.first() - 1, (int) read.last()), read.bytesMax());
     }
 }

@@ -192,9 +192,9 @@ final class LogMutants {
                 Mutant.of("uncommitted entries applied", "§5.3", "the Machine is fed beyond the commit index")
                         .patch(
                                 "core/log/ApplyWindow.java",
-                                "List<Entry> next(LogTail tail, long commit) {",
-                                "List<Entry> next(LogTail tail, long known) { long commit = Math.max(known,"
-                                        + " tail.lastIndex());")
+                                "List<Entry> next(LogTail tail, long commit, long windowBytes) {",
+                                "List<Entry> next(LogTail tail, long known, long windowBytes) {"
+                                        + " long commit = Math.max(known," + " tail.lastIndex());")
                         .caughtBy("COMMITTED_IS_DURABLE", "STATE_MACHINE_SAFETY", "APPLIED_NEVER_FALLS"));
     }
 

@@ -35,6 +35,8 @@ final class Mutants {
         all.addAll(PrefixMutants.dropping());
         all.addAll(PrefixMutants.installing());
         all.addAll(PrefixMutants.recovery());
+        all.addAll(ReadBackMutants.reading());
+        all.addAll(ReadBackMutants.limits());
         all.addAll(SnapshotMutants.keeping());
         all.addAll(SnapshotMutants.pulling());
         all.addAll(PipelineMutants.pipelining());

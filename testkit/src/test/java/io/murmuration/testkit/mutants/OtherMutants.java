@@ -32,10 +32,7 @@ final class OtherMutants {
                                 "truncation lost in replay",
                                 "journal replay",
                                 "replay appends entries that should replace earlier ones")
-                        .patch(
-                                "core/model/Replay.java",
-                                "entries.subList((int) Math.max(0, from - first()), entries.size()).clear();",
-                                "")
+                        .patch("core/model/Replay.java", "entries.truncate(from);", "")
                         .from(30)
                         .caughtBy("CORE: The journal holds entry", "NEVER_FORGETS"),
                 Mutant.of("every initial member bootstraps", "bootstrap", "several nodes each create the group")

@@ -1,23 +1,33 @@
 package io.murmuration.core.model.storage;
 
+import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
 import io.murmuration.core.model.StoreRecord.PrefixDropped;
 import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which journal records can be deleted. A base record repeats what precedes it, except entries and the lineage.
- * Deletion therefore stops at the first record that holds a live entry after the base or the latest lineage, and never
- * includes the base itself. Not thread-safe.
+ * Tracks which journal records hold which entries, and which can be deleted. A base record repeats what precedes it,
+ * except entries and the lineage. Deletion therefore stops at the first record that holds a live entry after the base
+ * or the latest lineage, and never includes the base itself. Not thread-safe.
  */
 public final class JournalPrefix {
     private static final long UNKNOWN = -1;
 
+    /** The newest records are tracked one by one. Older ones are merged up to {@link #MERGED_BYTES}, to save heap. */
+    private static final int EXACT_BATCHES = 64;
+
+    private static final long MERGED_BYTES = 64 << 10;
+
     /** The records that hold entries, in journal order. {@code last} is a record's last entry that is not truncated. */
-    private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+    private final List<Batch> batches = new ArrayList<>();
 
     /** The last index of the log; unknown until a record determines it. */
     private long end = UNKNOWN;
@@ -25,7 +35,7 @@ public final class JournalPrefix {
     /** The latest record of the lineage, which no base repeats. */
     private long lineage = Long.MAX_VALUE;
 
-    private record Batch(long sequence, long first, long last) {}
+    private record Batch(long sequence, long lastSequence, long first, long last, long bytes) {}
 
     /**
      * Rejects a record that would leave a gap in the log, which replay could not read. A gap means that an earlier
@@ -51,8 +61,8 @@ public final class JournalPrefix {
         if (record instanceof EntriesAppended appended) {
             cut(appended.first().index() - 1);
             end = appended.last().index();
-            batches.add(new Batch(
-                    sequence, appended.first().index(), appended.last().index()));
+            batches.add(new Batch(sequence, sequence, appended.first().index(), end, Entry.size(appended.entries())));
+            mergeOld();
             return 0;
         }
         if (record instanceof PrefixDropped dropped) {
@@ -76,22 +86,59 @@ public final class JournalPrefix {
         return 0;
     }
 
+    /** The records with the entries from {@code first} to at most {@code last}; null if the first is not in the log. */
+    public @Nullable JournalRange locate(long first, long last, long bytesMax) {
+        int at = firstReaching(first);
+        if (at == batches.size() || batches.get(at).first() > first) {
+            return null;
+        }
+        Batch from = batches.get(at);
+        Batch to = from;
+        long bytes = from.bytes() * (from.last() - first + 1) / (from.last() - from.first() + 1);
+        while (to.last() < last
+                && ++at < batches.size()
+                && bytes + batches.get(at).bytes() <= bytesMax) {
+            to = batches.get(at);
+            bytes += to.bytes();
+        }
+        return new JournalRange(from.sequence(), to.lastSequence(), first, Math.min(last, to.last()), bytesMax);
+    }
+
+    private void mergeOld() {
+        int at = batches.size() - EXACT_BATCHES;
+        if (at > 0 && batches.get(at - 1).bytes() + batches.get(at).bytes() <= MERGED_BYTES) {
+            Batch older = batches.get(at - 1);
+            Batch newer = batches.remove(at);
+            batches.set(
+                    at - 1,
+                    new Batch(
+                            older.sequence(),
+                            newer.lastSequence(),
+                            older.first(),
+                            newer.last(),
+                            older.bytes() + newer.bytes()));
+        }
+    }
+
     /** Discards the entries after this index. */
     private void cut(long end) {
-        for (Batch batch = batches.peekLast(); batch != null && batch.last() > end; batch = batches.peekLast()) {
-            batches.removeLast();
+        while (!batches.isEmpty() && batches.get(batches.size() - 1).last() > end) {
+            Batch batch = batches.remove(batches.size() - 1);
             if (batch.first() <= end) {
-                batches.add(new Batch(batch.sequence(), batch.first(), end));
+                batches.add(new Batch(batch.sequence(), batch.lastSequence(), batch.first(), end, batch.bytes()));
             }
         }
     }
 
     private long deletableUpTo(EntryId base, long sequence) {
-        Batch live = batches.peek();
-        while (live != null && live.last() <= base.index()) {
-            batches.remove();
-            live = batches.peek();
-        }
+        batches.subList(0, firstReaching(base.index() + 1)).clear();
+        Batch live = batches.isEmpty() ? null : batches.get(0);
         return Math.min(lineage, live == null ? sequence : Math.min(live.sequence(), sequence)) - 1;
+    }
+
+    private int firstReaching(long index) {
+        int found = Collections.binarySearch(
+                batches, new Batch(0, 0, index, index, 0), Comparator.comparingLong(Batch::last));
+        return found < 0 ? -found - 1 : found;
     }
 }

@@ -2,6 +2,8 @@ package io.murmuration.testkit.sim.availability;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.core.apply.Machine;
+import io.murmuration.core.log.LogView;
+import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Members;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.check.ConfigurationTracker;
@@ -44,6 +46,9 @@ public final class AvailabilityChecker {
     /** By group: the commit index at the last sample, which a caught-up replica has applied. */
     private final Map<EngineGroup, Long> committed = new HashMap<>();
 
+    /** By leader: since when it has been part of a healthy majority. */
+    private final Map<SimNode, Long> leadsSince = new HashMap<>();
+
     private final BitSet ready = new BitSet();
     private final BitSet stopping = new BitSet();
 
@@ -78,7 +83,10 @@ public final class AvailabilityChecker {
         }
     }
 
-    /** Whether the application or a limit has refused the call, which is no outage. */
+    /**
+     * Whether the application or a limit has refused the call, which is no outage. A full log is one, and
+     * {@link #requireRoomInLog} reports it.
+     */
     private static boolean isRefusal(@Nullable Throwable failure) {
         return failure instanceof NotAppliedException.Rejected
                 || failure instanceof NotAppliedException.Overloaded
@@ -141,7 +149,29 @@ public final class AvailabilityChecker {
                     coveredSince.remove(node);
                 }
             }
+            requireRoomInLog(group, planned ? inMajorities(group) : serving);
             committed.put(group, group.checker().committed());
+        }
+    }
+
+    /** A refusal for a full log is an outage, even if the caller gives up early or its retry succeeds. */
+    private void requireRoomInLog(EngineGroup group, List<SimNode> healthy) {
+        for (SimNode node : group.nodes()) {
+            ReplicatedLog log = node.log();
+            LogView.Leading leading = log == null || !healthy.contains(node)
+                    ? null
+                    : log.view(node.nanos()).leading();
+            if (leading == null) {
+                leadsSince.remove(node);
+                continue;
+            }
+            long settled = engine.now()
+                    - leadsSince.computeIfAbsent(node, first -> engine.now())
+                    - PLANNED_TIMEOUTS * engine.profile().timeout;
+            if (leading.refused() >= 0 && leading.refused() < settled) {
+                throw Invariant.AVAILABLE.violatedBy(
+                        node.label() + " leads a healthy majority, but has refused commands because its log was full.");
+            }
         }
     }
 

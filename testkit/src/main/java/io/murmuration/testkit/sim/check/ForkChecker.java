@@ -71,7 +71,7 @@ public final class ForkChecker implements SimObserver {
         if (log == null || !group.equals(node.groupId())) {
             return;
         }
-        boolean lacks = committed != null && (last.index() < committed.index() || differs(log, committed));
+        boolean lacks = committed != null && (last.index() < committed.index() || differs(node, log, committed));
         forked |= !termsLed.add(log.fence()) || lacks;
     }
 
@@ -80,8 +80,8 @@ public final class ForkChecker implements SimObserver {
         forked |= group.equals(node.groupId()) && !termsLed.add(-term);
     }
 
-    private static boolean differs(ReplicatedLog log, Entry entry) {
-        return entry.index() > log.base().index() && !log.entry(entry.index()).equals(entry);
+    private static boolean differs(SimNode node, ReplicatedLog log, Entry entry) {
+        return entry.index() > log.base().index() && !node.entry(entry.index()).equals(entry);
     }
 
     @Override
@@ -91,7 +91,7 @@ public final class ForkChecker implements SimObserver {
             return;
         }
         long before = batch.first().index() - 1;
-        Entry parent = before > log.base().index() ? log.entry(before) : lastApplied(node, before);
+        Entry parent = before > log.base().index() ? node.entry(before) : lastApplied(node, before);
         for (Entry entry : batch.entries()) {
             Entry known = parents.get(entry);
             if (known != null && parent != null && !known.equals(parent)) {
@@ -137,13 +137,13 @@ public final class ForkChecker implements SimObserver {
     public void stepped(SimNode node) {
         ReplicatedLog log = node.log();
         if (log != null && log.leading() && log.members().inForce().deleted()) {
-            deletionCommitted |= log.commit() == log.last().index() || isDeletedAt(log, log.commit());
+            deletionCommitted |= log.commit() == log.last().index() || isDeletedAt(node, log, log.commit());
         }
     }
 
-    private static boolean isDeletedAt(ReplicatedLog log, long commit) {
+    private static boolean isDeletedAt(SimNode node, ReplicatedLog log, long commit) {
         for (long index = commit; index > log.base().index(); index--) {
-            if (log.entry(index).payload() instanceof Payload.MembersSet set) {
+            if (node.entry(index).payload() instanceof Payload.MembersSet set) {
                 return set.members().deleted();
             }
         }

@@ -126,10 +126,6 @@ final class LogChecker {
         return index >= 1 && index <= committed.size() ? committed.get((int) index - 1) : null;
     }
 
-    private static EntryId idOf(ReplicatedLog log, long index) {
-        return index == log.base().index() ? log.base() : log.entry(index).id();
-    }
-
     private void appends(SimNode node, EntriesAppended appended) {
         ReplicatedLog log = log(node);
         long first = appended.first().index();
@@ -140,7 +136,7 @@ final class LogChecker {
                     + EventFormatter.of(appended.entries())
                     + ".");
         }
-        EntryId previous = idOf(log, first - 1);
+        EntryId previous = log.id(first - 1);
         for (Entry entry : appended.entries()) {
             written(node, entry, previous);
             previous = entry.id();
@@ -224,9 +220,7 @@ final class LogChecker {
         if (node.lost()) {
             return;
         }
-        EntryId last = recovered.entries().isEmpty()
-                ? recovered.base()
-                : recovered.entries().get(recovered.entries().size() - 1).id();
+        EntryId last = recovered.last();
         EntryId synced = disk.isEmpty() ? EntryId.NONE : disk.get(disk.size() - 1);
         if (!last.equals(synced)) {
             throw Invariant.NEVER_FORGETS.violatedBy("The disk of " + node.name() + " ends at " + synced
@@ -256,7 +250,7 @@ final class LogChecker {
         }
         List<EntryId> disk = disk(node);
         boolean prefix = reply.matched() < log(node).base().index();
-        EntryId expected = prefix ? at(reply.matched()) : idOf(log(node), reply.matched());
+        EntryId expected = prefix ? at(reply.matched()) : log(node).id(reply.matched());
         boolean there = reply.matched() == 0
                 || (disk.size() >= reply.matched()
                         && disk.get((int) reply.matched() - 1).equals(expected));
@@ -276,8 +270,7 @@ final class LogChecker {
         }
         EntryId last = committed.get(committed.size() - 1);
         boolean lacks = end.index() < last.index()
-                || (last.index() >= log.base().index()
-                        && !idOf(log, last.index()).equals(last));
+                || (last.index() >= log.base().index() && !log.id(last.index()).equals(last));
         if (log.fence() > last.term() && lacks) {
             throw Invariant.LEADER_COMPLETENESS.violatedBy(node.name() + " leads term " + log.fence()
                     + " with a log that ended at " + end + " and lacks " + last + ", which is committed.");
@@ -335,7 +328,7 @@ final class LogChecker {
 
     /** A leader must count replicas in its own current configuration. */
     private void requireCounted(SimNode node, long index) {
-        EntryId entry = idOf(log(node), index);
+        EntryId entry = log(node).id(index);
         if (configurations.countedBy(node).stream().noneMatch(members -> onDisks(index, entry, members))) {
             throw Invariant.COMMITTED_IS_DURABLE.violatedBy(node.name() + " committed " + entry
                     + ", which is not on the disks of a majority of " + configurations.countedBy(node) + ".");
@@ -374,9 +367,9 @@ final class LogChecker {
                     node.name() + " lowered its commit index from " + position.commit + " to " + log.commit() + ".");
         }
         if (log.leading() && log.commit() > position.commit) {
-            if (idOf(log, log.commit()).term() != log.fence()) {
+            if (log.id(log.commit()).term() != log.fence()) {
                 throw Invariant.COMMITS_OWN_TERM.violatedBy(node.name() + " leads term " + log.fence()
-                        + " and committed " + idOf(log, log.commit()) + " by counting replicas.");
+                        + " and committed " + log.id(log.commit()) + " by counting replicas.");
             }
             requireCounted(node, log.commit());
         }

@@ -14,6 +14,7 @@ import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.Environment;
 import io.murmuration.testkit.sim.node.Event;
 import io.murmuration.testkit.sim.node.FaultProfile;
+import io.murmuration.testkit.sim.node.JournalProfile;
 import io.murmuration.testkit.sim.node.NodeLimits;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimHost;
@@ -43,6 +44,8 @@ public abstract class EngineGroup implements Environment {
     private final List<SimNode> nodes = new ArrayList<>();
     private final SimRandom mailboxes;
     private final SimRandom crashes;
+    private final SimRandom reads;
+    private final JournalProfile journal;
     private final double crashChance;
 
     /** By node, sender and receiver: when the last local message arrives. */
@@ -62,6 +65,8 @@ public abstract class EngineGroup implements Environment {
         this.group = group;
         this.mailboxes = engine.random("mailboxes");
         this.crashes = engine.random("crashes");
+        this.reads = engine.random("journal reads");
+        this.journal = JournalProfile.draw(profile, reads);
         this.crashChance = crashChance;
         this.senderNames = new String[group.names().size() * ActorKind.COUNT];
         this.localAt = new long[group.names().size() * ActorKind.COUNT * ActorKind.COUNT];
@@ -103,6 +108,16 @@ public abstract class EngineGroup implements Environment {
     @Override
     public long now() {
         return engine.now();
+    }
+
+    @Override
+    public JournalProfile journal() {
+        return journal;
+    }
+
+    @Override
+    public boolean failsRead() {
+        return !engine.isCalm() && reads.chance(journal.failingReads());
     }
 
     @Override
@@ -209,7 +224,7 @@ public abstract class EngineGroup implements Environment {
         if (steady != null
                 && log != null
                 && index > log.base().index()
-                && log.entry(index).payload() instanceof Payload.Proposed) {
+                && node.entry(index).payload() instanceof Payload.Proposed) {
             long end = now() + workLeft(node, ActorKind.MACHINE) + steady.foldNanos();
             engine.stalled().begin(node, ActorKind.MACHINE, now(), end);
         }

@@ -75,6 +75,15 @@ public interface Environment {
         return Long.MAX_VALUE;
     }
 
+    default JournalProfile journal() {
+        return JournalProfile.DEFAULT;
+    }
+
+    /** Whether the read of the journal that ends now fails or misses a record. */
+    default boolean failsRead() {
+        return false;
+    }
+
     /** Whether leaders automatically replace members that have lost their disks. */
     default boolean replacesLost() {
         return false;

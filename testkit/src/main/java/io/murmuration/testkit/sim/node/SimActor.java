@@ -93,7 +93,7 @@ class SimActor implements ReplicaHost {
     }
 
     @Override
-    public void toStore(StoreMessage.Write message) {
+    public void toStore(StoreMessage message) {
         post(ActorKind.STORE, message);
     }
 

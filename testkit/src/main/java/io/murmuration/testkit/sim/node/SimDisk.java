@@ -3,10 +3,12 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.JournalPrefix;
+import io.murmuration.core.model.storage.JournalRange;
 import io.murmuration.core.model.storage.LastBallot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -230,7 +232,7 @@ public final class SimDisk {
      * Reads the journal. It first syncs all surviving records, because the previous process may have left them only in
      * the page cache.
      */
-    Recovered recover() {
+    Recovered recover(long keptBytes) {
         if (busy) {
             throw new AssertionError("Cannot recover a journal while another Store is writing to it.");
         }
@@ -240,9 +242,32 @@ public final class SimDisk {
         for (int at = 0; at < records.size(); at++) {
             remember(deleted + at + 1, records.get(at));
         }
-        Recovered recovered = journal();
+        Recovered recovered = replay(new Replay(keptBytes));
         ballot = new LastBallot(recovered.ballot());
         return recovered;
+    }
+
+    @Nullable
+    JournalRange locate(StoreMessage.Read read) {
+        return prefix.locate(read.first(), read.last(), read.bytesMax());
+    }
+
+    /** Those records of a range that are durable and not deleted. */
+    List<StoreRecord> read(JournalRange range) {
+        int from = (int) Math.max(deleted, range.fromSequence() - 1);
+        int to = (int) Math.min(synced, range.toSequence());
+        return from < to ? records.subList(from - deleted, to - deleted) : List.of();
+    }
+
+    /** The entry that was last written at an index. */
+    Entry entry(long index) {
+        for (int at = records.size() - 1; at >= 0; at--) {
+            if (records.get(at) instanceof StoreRecord.EntriesAppended batch
+                    && batch.first().index() <= index) {
+                return batch.entries().get((int) (index - batch.first().index()));
+            }
+        }
+        throw new AssertionError("The journal has no entry at index " + index + ".");
     }
 
     /** Passes every record to the erasure, which then decides. */
@@ -279,7 +304,10 @@ public final class SimDisk {
 
     /** What an offline tool reads. */
     public Recovered journal() {
-        Replay replay = new Replay();
+        return replay(new Replay());
+    }
+
+    private Recovered replay(Replay replay) {
         records.forEach(replay::add);
         return replay.result();
     }

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.driver.EntityScans;
+import io.murmuration.actor.driver.LogDiskBudget;
 import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.core.model.time.LinkWindows;
 import io.murmuration.core.model.time.LostTime;
@@ -21,6 +22,7 @@ public final class SimHost {
     private final List<SimNode> unsynced = new ArrayList<>();
 
     private @Nullable SimHeartbeats heartbeats;
+    private LogDiskBudget logDisk = new LogDiskBudget(Long.MAX_VALUE);
     private @Nullable MemoryBudget memory;
     private EntityScans scans = new EntityScans();
     private LinkWindows linkWindows = new LinkWindows();
@@ -51,6 +53,7 @@ public final class SimHost {
         SimNode first = nodes.get(0);
         linkWindows = new LinkWindows();
         memory = new MemoryBudget(first.environment().memoryBytesMax(), first::nanos);
+        logDisk = new LogDiskBudget(first.environment().journal().diskBytes() * nodes.size());
         heartbeats = several() ? new SimHeartbeats(this) : null;
         nodes.forEach(SimNode::open);
     }
@@ -215,5 +218,9 @@ public final class SimHost {
     /** As in production, the scheduler's tick is no delay. Here it is up to T/10. */
     LostTime newLostTime() {
         return new LostTime(timeout() / 9);
+    }
+
+    LogDiskBudget logDisk() {
+        return logDisk;
     }
 }

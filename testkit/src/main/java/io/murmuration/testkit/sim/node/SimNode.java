@@ -17,6 +17,7 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.bootstrap.HaltedReplica;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ForkDetected;
 import io.murmuration.core.model.NodeRpc;
@@ -406,12 +407,18 @@ public final class SimNode {
             return;
         }
         int known = disk.durable();
-        Recovered found = disk.recover();
+        Recovered found = disk.recover(environment.journal().startupBytes());
         self = found.incarnation() == null ? null : new Peer(name(), found.incarnation());
         environment.observer().durable(this, disk.durable(known));
         environment.observer().recovered(this, found);
         replica = recovering;
         running(lifecycle).receive(new StoreMessage.Loaded(found));
+    }
+
+    /** An entry of the running replica's log, in the heap or not. */
+    public Entry entry(long index) {
+        ReplicatedLog log = running(log());
+        return index > log.evictedTo() ? log.entry(index) : disk.entry(index);
     }
 
     void identified(Peer peer) {
@@ -433,7 +440,7 @@ public final class SimNode {
         } else if (to == ActorKind.HEARTBEATS) {
             host.heartbeats().receive(message);
         } else if (to == ActorKind.STORE) {
-            store.write((StoreMessage.Write) message);
+            store.receive(message);
         } else {
             try {
                 running(replica).receive(to, message);

@@ -80,7 +80,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 environment.effects(node));
         this.log = new ReplicatedLog(replica.self(), logSettings(), journal);
         log.shareLinks(node.host().linkWindows());
-        this.logDriver = new LogDriver(replica, log, memory, new SimActor(node, ActorKind.LOG) {
+        this.logDriver = new LogDriver(replica, log, memory, node.host().logDisk(), new SimActor(node, ActorKind.LOG) {
             @Override
             public void beforeEffect(Object effect) {
                 reportLeadership();
@@ -219,6 +219,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         if (to == ActorKind.LOG) {
             leadsFrom = message instanceof LogMessage.Lead && !log.leading() ? log.last() : null;
             logDriver.receive((LogMessage) message);
+            LogHeapCheck.check(node, log);
             reportLeadership();
         } else if (to == ActorKind.SNAPSHOTS) {
             snapshots.receive(message);

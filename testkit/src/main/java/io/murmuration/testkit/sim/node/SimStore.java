@@ -2,20 +2,58 @@ package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.driver.Erasure;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.storage.JournalRange;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one replica's records to its {@link SimDisk}, as StoreActor does in production. */
+/** Writes and reads one replica's records on its {@link SimDisk}, as StoreActor does in production. */
 final class SimStore {
+    /** One more could restart the replica, which the simulation would report as a failure. */
+    private static final int FAILED_READS_MAX = 4;
+
     private final SimNode node;
     private final SimDisk disk;
+    private int failedReads;
 
     SimStore(SimNode node, SimDisk disk) {
         this.node = node;
         this.disk = disk;
     }
 
-    void write(StoreMessage.Write write) {
+    void receive(Object message) {
+        if (message instanceof StoreMessage.Read read) {
+            read(read);
+        } else {
+            write((StoreMessage.Write) message);
+        }
+    }
+
+    /** Reads the records some time after it has located them, so writes and deletions can come in between. */
+    private void read(StoreMessage.Read read) {
+        JournalRange range = disk.locate(read);
+        long instance = node.instanceOf(ActorKind.STORE);
+        node.environment().aside(node, "has read its log from " + read.first(), () -> {
+            if (instance == node.instanceOf(ActorKind.STORE)) {
+                List<Entry> entries = range == null ? List.of() : range.entries(withFault(disk.read(range)));
+                node.post(ActorKind.STORE, ActorKind.LOG, new StoreMessage.EntriesRead(read.number(), entries, null));
+            }
+        });
+    }
+
+    /** Loses all records, or the last one, which may have replaced entries of the others. */
+    private List<StoreRecord> withFault(List<StoreRecord> records) {
+        if (records.isEmpty()
+                || failedReads == FAILED_READS_MAX
+                || !node.environment().failsRead()) {
+            return records;
+        }
+        return records.subList(0, ++failedReads % 2 == 0 ? records.size() - 1 : 0);
+    }
+
+    private void write(StoreMessage.Write write) {
         if (disk.full() && node.random().nextBoolean()) {
             // Like the embedded journal, which ends the process after a failed write.
             throw new Environment.Crash();

@@ -62,12 +62,13 @@ public record SteadyLoad(
                 Math.max(200_000, 3L * weight * (timeout / pace) / 2) * random.pick(List.of(1, 1, 4)));
     }
 
+    /** The log has the lowest limit that the settings allow. */
     NodeLimits limits() {
         NodeLimits wide = NodeLimits.WIDE;
         long bytes = (long) snapshotEvery * weight;
         return new NodeLimits(
                 wide.gatewayBytesMax(),
-                wide.logBytesMax(),
+                4 * bytes,
                 bytes,
                 wide.chunkBytes(),
                 wide.machine().withSnapshotBytes(bytes));

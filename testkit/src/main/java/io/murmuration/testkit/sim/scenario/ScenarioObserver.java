@@ -190,7 +190,7 @@ final class ScenarioObserver implements SimObserver {
     @Override
     public void recovered(SimNode node, Recovered recovered) {
         NavigableMap<Long, EntryId> log = new TreeMap<>();
-        recovered.entries().forEach(entry -> log.put(entry.index(), entry.id()));
+        node.disk().journal().entries().forEach(entry -> log.put(entry.index(), entry.id()));
         logs.put(node.name(), log);
         if (recovered.group() != null) {
             transcript.event(

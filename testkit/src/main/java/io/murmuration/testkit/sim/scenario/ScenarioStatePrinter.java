@@ -86,7 +86,7 @@ final class ScenarioStatePrinter {
         }
         List<Entry> entries = new ArrayList<>();
         for (long index = log.base().index() + 1; index <= log.last().index(); index++) {
-            entries.add(log.entry(index));
+            entries.add(node.entry(index));
         }
         return entries;
     }

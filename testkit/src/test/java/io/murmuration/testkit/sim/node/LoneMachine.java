@@ -82,7 +82,7 @@ final class LoneMachine implements ReplicaHost {
     public void send(Endpoint endpoint, String node, Wire wire) {}
 
     @Override
-    public void toStore(StoreMessage.Write write) {}
+    public void toStore(StoreMessage message) {}
 
     @Override
     public void toLog(LogMessage message) {}

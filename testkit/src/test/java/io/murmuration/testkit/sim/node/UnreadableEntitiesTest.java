@@ -358,7 +358,7 @@ final class UnreadableEntitiesTest {
         public void toSnapshots(SnapshotsMessage message) {}
 
         @Override
-        public void toStore(StoreMessage.Write write) {}
+        public void toStore(StoreMessage message) {}
 
         @Override
         public void toGateway(GatewayMessage message) {}

@@ -1,0 +1,63 @@
+package io.murmuration.actor.driver;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Bounds the size of all logs in a node's journal. Each log is entitled to an equal share, and may also use what the
+ * others leave. Thread-safe.
+ */
+public final class LogDiskBudget {
+    /** A log with less could not accept a few large commands. */
+    public static final long SHARE_BYTES_MIN = 1 << 20;
+
+    private static final long STEP_BYTES = 64 << 10;
+    private static final long INTERVAL_NANOS = 1_000_000_000;
+
+    private final long bytesMax;
+    private final AtomicLong held = new AtomicLong();
+    private final AtomicInteger parts = new AtomicInteger();
+
+    public LogDiskBudget(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    Part join(long now) {
+        parts.incrementAndGet();
+        return new Part(now);
+    }
+
+    /** What one log retains. Not thread-safe. */
+    final class Part {
+        private long counted;
+        private long dueAt;
+
+        private Part(long now) {
+            dueAt = now;
+        }
+
+        /** Reports the log's size. Returns whether it should be told its limits again. */
+        boolean adjust(long bytes, long now) {
+            if (Math.abs(bytes - counted) < Math.min(STEP_BYTES, bytesMax / 16) && now - dueAt < 0) {
+                return false;
+            }
+            held.addAndGet(bytes - counted);
+            counted = bytes;
+            dueAt = now + INTERVAL_NANOS;
+            return true;
+        }
+
+        long equalShare() {
+            return Math.max(Math.min(SHARE_BYTES_MIN, bytesMax), bytesMax / parts.get());
+        }
+
+        long limit() {
+            return Math.max(equalShare(), bytesMax - (held.get() - counted));
+        }
+
+        void leave() {
+            held.addAndGet(-counted);
+            parts.decrementAndGet();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.murmuration.actor.replica;
+
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.StoreRecord;
+import io.murmuration.pekko.JournalReader;
+import io.murmuration.pekko.PluginClientActor;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.persistence.Recovery;
+import org.apache.pekko.persistence.RecoveryCompleted;
+import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.jspecify.annotations.Nullable;
+import scala.Option;
+
+/**
+ * A persistent actor that recovers a replica's journal a page at a time. Pekko's own recovery has no back pressure, so
+ * a journal that is larger than the heap could end up in the mailbox. Other messages wait until the recovery has ended.
+ */
+public abstract class PagedRecoveryActor extends PluginClientActor {
+    /** Pekko recovers this many records, which shows where the journal begins and ends. */
+    private static final int FIRST_RECORDS = 4;
+
+    private static final int PAGE_RECORDS_MAX = 256;
+    private static final long PAGE_BYTES = 512 << 10;
+
+    private long pageRecords = FIRST_RECORDS;
+
+    /** The sequence number of the last replayed record, or 0. */
+    private long replayed;
+
+    /** Takes the next record. An exception fails the recovery. */
+    protected abstract void onReplayed(long sequenceNr, Object event);
+
+    /** Called after the last record. */
+    protected abstract void onRecovered();
+
+    /** Snapshots belong to another actor; this one recovers from records alone. */
+    @Override
+    public final Recovery recovery() {
+        return Recovery.create(SnapshotSelectionCriteria.none(), Long.MAX_VALUE, FIRST_RECORDS);
+    }
+
+    @Override
+    public final Receive createReceiveRecover() {
+        return receiveBuilder()
+                .match(RecoveryCompleted.class, done -> {
+                    getContext()
+                            .become(receiveBuilder()
+                                    .match(Page.class, this::replay)
+                                    .matchAny(other -> stash())
+                                    .build());
+                    continueAfter(replayed == 0 ? lastSequenceNr() : replayed);
+                })
+                .matchAny(event -> {
+                    replayed = lastSequenceNr();
+                    onReplayed(replayed, event);
+                })
+                .build();
+    }
+
+    private void continueAfter(long sequenceNr) {
+        if (sequenceNr < lastSequenceNr()) {
+            long to = Math.min(lastSequenceNr(), sequenceNr + pageRecords);
+            JournalReader.start(this, sequenceNr + 1, to, new Page(to));
+        } else {
+            getContext().become(createReceive());
+            unstashAll();
+            onRecovered();
+        }
+    }
+
+    private void replay(Page page) {
+        Option<Object> current = Option.empty();
+        Throwable failure = page.failure;
+        try {
+            for (Event event : page.events) {
+                current = Option.apply(event.payload());
+                onReplayed(event.sequenceNr(), event.payload());
+            }
+            current = Option.empty();
+        } catch (RuntimeException e) {
+            failure = e;
+        }
+        if (failure != null) {
+            onRecoveryFailure(failure, current);
+            getContext().stop(getSelf());
+            return;
+        }
+        long fitting = PAGE_BYTES * page.events.size() / Math.max(1, page.bytes);
+        pageRecords = Math.max(FIRST_RECORDS, Math.min(fitting, Math.min(4 * pageRecords, PAGE_RECORDS_MAX)));
+        continueAfter(page.to);
+    }
+
+    private record Event(long sequenceNr, Object payload) {}
+
+    /** Ends early if its records are much larger than expected. */
+    private static final class Page implements JournalReader.Sink, NoSerializationVerificationNeeded {
+        private final List<Event> events = new ArrayList<>();
+        private long to;
+        private long bytes;
+        private @Nullable Throwable failure;
+
+        Page(long to) {
+            this.to = to;
+        }
+
+        @Override
+        public void event(long sequenceNr, Object event) {
+            if (sequenceNr <= to) {
+                events.add(new Event(sequenceNr, event));
+                bytes += event instanceof StoreRecord.EntriesAppended appended ? Entry.size(appended.entries()) : 0;
+                to = bytes > 2 * PAGE_BYTES ? sequenceNr : to;
+            }
+        }
+
+        @Override
+        public Object result(@Nullable Throwable cause) {
+            failure = cause;
+            return this;
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.murmuration.core.log;
+
+import io.murmuration.core.model.FeatureLevel;
+
+/**
+ * Derives a log's limits from its settings and its shares of the node's heap and disk. Of the heap, entries get at most
+ * a half, entries and the journal's index together three quarters, and reads the rest. Entries that are retained for
+ * followers never make the log full. Not thread-safe.
+ */
+final class LogLimits {
+    /** The minimum limit. A log with less could not accept a single message. */
+    private static final long LEAST = 1 << 20;
+
+    /** The first entries of a new group stay in the heap, because its leader inspects them. */
+    private static final long CACHE_BYTES_MIN = 2 << 10;
+
+    /** How many times its heap share a log routinely takes on disk. More would lengthen the replay of many groups. */
+    private static final int DISK_FACTOR = 8;
+
+    private final LogState state;
+    private long share = Long.MAX_VALUE;
+    private long lastScarceShare = Long.MAX_VALUE;
+    private boolean strict;
+    private long diskShare = Long.MAX_VALUE;
+    private long diskBytesMax = Long.MAX_VALUE;
+
+    LogLimits(LogState state) {
+        this.state = state;
+    }
+
+    void shareHeap(long bytes, boolean enforced) {
+        share = bytes;
+        lastScarceShare = bytes == Long.MAX_VALUE ? lastScarceShare : bytes;
+        strict = enforced;
+    }
+
+    void shareDisk(long equalShare, long bytesMax) {
+        diskShare = equalShare;
+        diskBytesMax = bytesMax;
+    }
+
+    /** The heap that the log stays within by evicting entries. */
+    long heapBytes() {
+        return Math.min(state.settings().logBytesMax(), share);
+    }
+
+    /** The limit of what cannot be evicted: the configured one, or less while the node's memory is used up. */
+    long bytesMax() {
+        long configured = state.settings().logBytesMax();
+        return strict ? Math.min(configured, Math.max(LEAST, share)) : configured;
+    }
+
+    /** The size of the entries in the heap at which eviction begins. */
+    long cacheBytes() {
+        long heap = heapBytes();
+        long left = Math.min(heap / 2, heap / 4 * 3 - state.tail().indexBytesAfter(0));
+        return Math.max(CACHE_BYTES_MIN, Math.max(heap / 16, left));
+    }
+
+    /** The size of a read. Each follower may hold one, and the Machine two. */
+    long readBytes() {
+        return Math.min(
+                ApplyWindow.SLICE_BYTES,
+                heapBytes() / 4 / (state.members().everyone().count() + 1));
+    }
+
+    /** How much may wait in the Machine, where eviction cannot free it. */
+    long applyWindowBytes() {
+        return Math.min(ApplyWindow.WINDOW_BYTES, Math.max(Leader.BATCH_BYTES, heapBytes() / 8));
+    }
+
+    /** The size that snapshots and compaction keep the log well within, unless a follower needs more. */
+    long routineBytes() {
+        LogTail tail = state.tail();
+        // Eviction ends the scarcity here, but would not after a rollback.
+        long loadable = tail.evictedBytes() > 0 ? lastScarceShare : share;
+        double bytes =
+                Math.min((double) diskShare, mayOutgrowHeap() ? (double) share * DISK_FACTOR : (double) loadable);
+        if (tail.indexBytesAfter(0) > heapBytes() / 4) {
+            bytes = Math.min(bytes, (double) heapBytes() * tail.evictedBytes() / tail.indexBytesAfter(0));
+        }
+        return (long) bytes;
+    }
+
+    /** The lowest index after which the log may be retained for a follower. */
+    long floor() {
+        LogTail tail = state.tail();
+        // Without a stored commit index, a replay can evict nothing.
+        long limit = state.hasLineage() ? diskBytesMax : Math.min(diskBytesMax, bytesMax());
+        long floor = tail.bytes() <= limit ? tail.base().index() : tail.indexBefore(tail.lastIndex(), limit);
+        return tail.indexBytesAfter(floor) <= indexBytesMax()
+                ? floor
+                : tail.firstEvicted(index -> tail.indexBytesAfter(index) <= indexBytesMax());
+    }
+
+    /** The setting that determines {@link #floor}. */
+    String floorSetting() {
+        return (state.tail().bytes() > diskBytesMax ? LogView.Limit.DISK : heapLimit()).setting();
+    }
+
+    /** The limit that a leader is closest to with this many more bytes. It refuses proposals that would exceed it. */
+    LogView.Usage usage(long added) {
+        LogTail tail = state.tail();
+        long snapshot = Math.min(state.prefix().index(), state.applied());
+        long settled = Math.min(
+                mayOutgrowHeap() ? state.applied() : snapshot,
+                state.durability().durable());
+        return new LogView.Usage(tail.bytesAfter(settled) + added, bytesMax(), heapLimit())
+                .orFuller(new LogView.Usage(tail.bytesAfter(snapshot) + added, diskBytesMax, LogView.Limit.DISK))
+                .orFuller(new LogView.Usage(tail.indexBytesAfter(snapshot), indexBytesMax(), heapLimit()));
+    }
+
+    /**
+     * Whether a follower stays within twice a leader's limits. The shares differ between nodes, so they limit only what
+     * a snapshot can free: committing the other entries may take more.
+     */
+    boolean followerHasRoom(long added) {
+        LogTail tail = state.tail();
+        long unapplied = tail.bytesAfter(state.applied());
+        return (mayOutgrowHeap() ? unapplied : tail.bytes()) + added
+                        <= 2 * state.settings().logBytesMax()
+                && (tail.bytes() - unapplied) / 2 <= diskBytesMax
+                && tail.indexBytesAfter(0) <= bytesMax();
+    }
+
+    private long indexBytesMax() {
+        return bytesMax() / 4 * 3;
+    }
+
+    private LogView.Limit heapLimit() {
+        return bytesMax() < state.settings().logBytesMax() ? LogView.Limit.NODE_HEAP : LogView.Limit.HEAP;
+    }
+
+    /** Below this level, the node may be rolled back to a release that loads the whole log into the heap. */
+    private boolean mayOutgrowHeap() {
+        return state.members().featureLevel() >= FeatureLevel.CHECKED_REPLAY;
+    }
+}

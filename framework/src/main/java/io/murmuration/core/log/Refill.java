@@ -1,0 +1,60 @@
+package io.murmuration.core.log;
+
+import io.murmuration.core.model.SnapshotRpc;
+
+/**
+ * Tracks a follower from its first pull of a snapshot until it has caught up. The leader retains its entries meanwhile,
+ * or compaction could overtake it again and again. It catches up in rounds, each to the end that the log had when the
+ * round began. Not thread-safe.
+ */
+final class Refill {
+    private long snapshot;
+    private long from;
+    private long target;
+    private long beganAt;
+    private long reported;
+
+    /** The index of the snapshot that the follower is pulling or has pulled; 0 if no refill is in progress. */
+    long snapshot() {
+        return snapshot;
+    }
+
+    void pulled(long index, long last, long now) {
+        snapshot = index;
+        beginRound(index, last, now);
+    }
+
+    void beginRound(long match, long last, long now) {
+        from = match;
+        target = last;
+        beganAt = now;
+    }
+
+    /**
+     * Ends the refill after a round that was shorter than T and passed the newest snapshot. It also ends if the
+     * follower loses ground, and a snapshot is smaller than the entries that it lacks.
+     */
+    void matched(long match, LogState state, long now) {
+        if (snapshot == 0 || match < target) {
+            return;
+        }
+        LogTail tail = state.tail();
+        SnapshotRpc.Held newest = state.prefix().held();
+        boolean brief = now - beganAt < state.settings().timeoutNanos();
+        boolean caughtUp =
+                match == tail.lastIndex() || (brief && match >= state.prefix().index());
+        boolean losesGround = !brief && tail.lastIndex() - match >= match - from;
+        if (caughtUp || (losesGround && newest != null && newest.size() < tail.bytesAfter(match))) {
+            snapshot = 0;
+        } else {
+            beginRound(match, tail.lastIndex(), now);
+        }
+    }
+
+    /** Returns true once for each snapshot. */
+    boolean reportOverflow() {
+        boolean first = reported != snapshot;
+        reported = snapshot;
+        return first;
+    }
+}

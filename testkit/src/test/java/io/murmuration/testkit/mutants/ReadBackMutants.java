@@ -1,0 +1,62 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in evicting the log from the heap, and in reading it back from the journal. */
+final class ReadBackMutants {
+    private static final String SOURCE = "log read-back";
+    private static final String TEST = "io.murmuration.core.log.LogReadBackTest#";
+    private static final String RANGES =
+            "io.murmuration.core.model.storage.JournalRangeTest#theOutlineAndTheReadsGiveTheWholeLog";
+
+    private ReadBackMutants() {}
+
+    static List<Mutant> reading() {
+        return List.of(
+                Mutant.of(
+                                "entry evicted before its fsync",
+                                SOURCE,
+                                "a read finds nothing, or the entry that it replaced")
+                        .patch(
+                                "core/log/LogMemoryPolicy.java",
+                                "Math.min(state.commit(), state.durability().durable())",
+                                "state.commit()")
+                        .caughtByUnitTest(TEST + "onlyCommittedAndDurableEntriesAreEvicted"),
+                Mutant.of("read result is trusted", SOURCE, "a truncated entry is sent or applied")
+                        .patch("core/log/JournalReads.java", "!state.tail().holds(entry.id())", "false")
+                        .caughtByUnitTest(TEST + "aWrongResultIsNotSentAndTheReadIsRepeated"),
+                Mutant.of("read ignores a truncation", SOURCE, "it returns replaced entries")
+                        .patch("core/model/storage/JournalRange.java", "Math.min(kept, live.size())", "live.size()")
+                        .caughtByUnitTest(RANGES),
+                Mutant.of("replay evicts a configuration", SOURCE, "a restarted node counts the wrong voters")
+                        .patch("core/model/ReplayedEntries.java", "evictedConfigurations.add(entry);", "")
+                        .caughtByUnitTest(RANGES),
+                Mutant.of("snapshot not found among evicted entries", SOURCE, "a restart discards or refuses its log")
+                        .patch("core/model/StartingPoint.java", " || journal.evicted().holds(last)", "")
+                        .caughtByUnitTest(RANGES),
+                Mutant.of("failed read is not repeated", SOURCE, "a replica never applies its log")
+                        .patch("core/log/ReplicatedLog.java", "state.reads().resumes(now)", "false")
+                        .caughtByUnitTest(TEST + "readsThatKeepFailingRestartTheReplica"));
+    }
+
+    static List<Mutant> limits() {
+        return List.of(
+                Mutant.of("log evicts nothing", SOURCE, "it outgrows its share of the heap")
+                        .patch("core/log/LogState.java", "memoryPolicy.evict();", "")
+                        .withFaults("SCARCE_MEMORY")
+                        .caughtBy("LOG_BOUNDED"),
+                Mutant.of("retained entries fill the log", SOURCE, "a slow member stops writes")
+                        .patch("core/log/LogLimits.java", "tail.bytesAfter(settled)", "tail.bytes()")
+                        .withFaults("LASTING_FAULTS", "LATEST_LEVEL")
+                        .caughtBy("AVAILABLE"),
+                Mutant.of("refill ends after one round", SOURCE, "under load it restarts for ever")
+                        .patch("core/log/Refill.java", "if (caughtUp ||", "if (true ||")
+                        .caughtByUnitTest(TEST + "entriesAreRetainedUntilTheFollowerHasCaughtUpWithTheLoad"),
+                Mutant.of("retention has no limit", SOURCE, "a slow member fills the leader's disk")
+                        .patch("core/log/Replication.java", "if (pin >= floor)", "if (true)")
+                        .caughtByUnitTest(TEST + "beyondTheDiskLimitTheFollowerLosesItsEntriesAndWritesGoOn"),
+                Mutant.of("journal's index is not counted", SOURCE, "small records exhaust the heap")
+                        .patch("core/log/LogTail.java", "records += written;", "")
+                        .caughtByUnitTest(TEST + "theIndexOfManySmallRecordsCountsAgainstTheHeap"));
+    }
+}
