@@ -324,6 +324,10 @@ tests:
         values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_replicas_with_finding{kind="unreadable_values",node="n1",job="murmuration",instance="n1"}'
         values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="keys_full",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_idempotency_key_retention_seconds{group="bank",node="n1",job="murmuration",instance="n1"}'
+        values: 37x30
       - series: 'murmuration_replicas_with_finding{kind="timers_set_aside",node="n1",job="murmuration",instance="n1"}'
         values: 0 1x9 stale _x3 0 0 1x3 0x12
     alert_rule_test:
@@ -349,6 +353,15 @@ tests:
               summary: "The release on n1 cannot read stored entities, timers, effects or replies of 1 groups."
               description: "Stop the rollout, and run murmuration explain on this node."
       - {alertname: MurmurationUnreadableValues, eval_time: 8m, exp_alerts: []}
+      - {alertname: MurmurationKeysFull, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationKeysFull
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: keys_full, severity: warning}
+            exp_annotations:
+              summary: "1 groups on n1 drop idempotency keys early or refuse new ones."
+              description: "Keys last only 37s. Run murmuration explain on this node."
+      - {alertname: MurmurationKeysFull, eval_time: 8m, exp_alerts: []}
       - {alertname: MurmurationTimersSetAside, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationTimersSetAside
         eval_time: 4m

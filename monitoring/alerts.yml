@@ -282,6 +282,15 @@ groups:
           summary: "The release on {{ $labels.instance }} cannot read stored entities, timers, effects or replies of {{ $value }} groups."
           description: "Stop the rollout, and run murmuration explain on this node."
 
+      - alert: MurmurationKeysFull
+        expr: max_over_time(murmuration_replicas_with_finding{kind="keys_full"}[2m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} groups on {{ $labels.instance }} drop idempotency keys early or refuse new ones."
+          description: >-
+            {{ with printf "min(murmuration_idempotency_key_retention_seconds{instance=%q})" $labels.instance | query -}}
+            Keys last only {{ . | first | value | humanizeDuration }}. {{ end }}Run murmuration explain on this node.
+
       - alert: MurmurationTimersSetAside
         expr: max_over_time(murmuration_replicas_with_finding{kind="timers_set_aside"}[2m]) > 0
         labels: {severity: warning}

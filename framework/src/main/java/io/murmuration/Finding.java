@@ -152,21 +152,28 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.4.0
          */
-        CPU_STARVED;
+        CPU_STARVED,
+        /**
+         * Idempotency keys have reached their size, so the oldest are dropped early or new ones are refused.
+         *
+         * @since 0.4.0
+         */
+        KEYS_FULL;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
          * wait for its end. The others concern the application's timers, effects, upgrades and resources, and the
          * restart may be their remedy.
          *
-         * @return false for {@link #CPU_STARVED}, {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING},
+         * @return false for {@link #CPU_STARVED}, {@link #KEYS_FULL}, {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING},
          *     {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING}, {@link #UNREADABLE_VALUES}
          *     and {@link #TIMERS_SET_ASIDE}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
             return switch (this) {
-                case BACKLOG_FULL,
+                case KEYS_FULL,
+                        BACKLOG_FULL,
                         EFFECT_FAILING,
                         EFFECTS_DELAYED,
                         TIMERS_OVERDUE,

@@ -2,6 +2,7 @@ package io.murmuration.actor;
 
 import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.Question;
 import io.murmuration.core.apply.Reader;
 import io.murmuration.core.apply.Watcher;
@@ -9,6 +10,7 @@ import io.murmuration.core.apply.entities.EntityScan;
 import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.apply.leader.UnreadableValues;
+import io.murmuration.core.apply.rows.RowPage;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
@@ -17,6 +19,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -128,13 +131,19 @@ public sealed interface MachineMessage
     /** From a background job: the stored values that this release cannot read. */
     record Checked(UnreadableValues result) implements ForLeader {}
 
-    /** From the gateway: asks for the timers and effects. */
-    record AskPending(CompletableFuture<Pending> answer) implements ForLeader, GatewayMessage {}
+    /**
+     * From the gateway: asks for the timers and effects.
+     *
+     * @param ofRows reads a page of them, if they are rows
+     */
+    record AskPending(Function<ManagedTables, RowPage<?>> ofRows, CompletableFuture<Pending> answer)
+            implements ForLeader, GatewayMessage {}
 
     /**
      * The timers and effects of a Machine.
      *
      * @param elapsedMillis the elapsed log time that an entry would have now
+     * @param rows the page that was asked for, or null if {@code state} lists everything
      * @param failing the effects whose last attempt on this node has failed
      */
     record Pending(
@@ -142,5 +151,6 @@ public sealed interface MachineMessage
             long elapsedMillis,
             long wallClockMillis,
             ManagedState state,
+            @Nullable RowPage<?> rows,
             List<ManagedView.Failing> failing) {}
 }

@@ -134,7 +134,7 @@ public final class EntityBuilder<E> {
     }
 
     /**
-     * See {@link StateMachine.Builder#retainingKeys}.
+     * See {@link StateMachine.Builder#retainingKeys(Duration, long)}.
      *
      * @param time how long idempotency keys are kept
      * @param bytes the maximum size of keys and replies
@@ -142,6 +142,29 @@ public final class EntityBuilder<E> {
      */
     public EntityBuilder<E> retainingKeys(Duration time, long bytes) {
         machine.retainingKeys(time, bytes);
+        return this;
+    }
+
+    /**
+     * See {@link StateMachine.Builder#retainingKeys(Duration)}.
+     *
+     * @param time how long idempotency keys are kept
+     * @return this builder
+     * @since 0.4.0
+     */
+    public EntityBuilder<E> retainingKeys(Duration time) {
+        machine.retainingKeys(time);
+        return this;
+    }
+
+    /**
+     * See {@link StateMachine.Builder#refusingKeysWhenFull}.
+     *
+     * @return this builder
+     * @since 0.4.0
+     */
+    public EntityBuilder<E> refusingKeysWhenFull() {
+        machine.refusingKeysWhenFull();
         return this;
     }
 

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param version the highest machine version that these folds implement
  * @param upgrade creates the command that is applied when the version rises, or null if there is none
  * @param entities whether the state is {@link Entities} (since 0.3.0)
+ * @param limitsKeyBytes whether the machine has set the retention's size, so that a disk does not raise it (since
+ *     0.4.0)
+ * @param refusesKeys whether a new key is refused when it would drop another early (since 0.4.0)
  * @since 0.2.0
  */
 public record MachineOptions(
@@ -23,11 +26,45 @@ public record MachineOptions(
         Retention retention,
         int version,
         @Nullable Upgrade upgrade,
-        boolean entities) {
+        boolean entities,
+        boolean limitsKeyBytes,
+        boolean refusesKeys) {
 
     /** Copies the list. */
     public MachineOptions {
         effects = List.copyOf(effects);
+    }
+
+    /**
+     * Creates the options of a machine that never refuses idempotency keys.
+     *
+     * @param rejectsOnException whether an exception in a fold rejects its command
+     * @param effects the classes of the effects
+     * @param backlog the limit of undelivered effects
+     * @param retention how long idempotency keys are kept
+     * @param version the highest machine version
+     * @param upgrade creates the command of a migration, or null
+     * @param entities whether the state is {@link Entities}
+     * @since 0.3.0
+     */
+    public MachineOptions(
+            boolean rejectsOnException,
+            List<Class<?>> effects,
+            Backlog backlog,
+            Retention retention,
+            int version,
+            @Nullable Upgrade upgrade,
+            boolean entities) {
+        this(
+                rejectsOnException,
+                effects,
+                backlog,
+                retention,
+                version,
+                upgrade,
+                entities,
+                !Retention.DEFAULT.equals(retention),
+                false);
     }
 
     /**
@@ -52,7 +89,7 @@ public record MachineOptions(
 
     /** {@return whether the leader folds each command once before it logs it, so that it can still refuse it} */
     public boolean needsDryRun() {
-        return rejectsOnException || entities || !effects.isEmpty();
+        return rejectsOnException || entities || refusesKeys || !effects.isEmpty();
     }
 
     /**

@@ -374,6 +374,8 @@ public final class StateMachine<S> {
         private boolean rejectsOnException;
         private MachineOptions.Backlog backlog = MachineOptions.Backlog.DEFAULT;
         private MachineOptions.Retention retention = MachineOptions.Retention.DEFAULT;
+        private boolean limitsKeyBytes;
+        private boolean refusesKeys;
         private int version;
         private MachineOptions.@Nullable Upgrade upgrade;
 
@@ -500,8 +502,8 @@ public final class StateMachine<S> {
         }
 
         /**
-         * Sets how long idempotency keys are kept; by default 24 hours and 64 MiB. A change reaches all replicas
-         * through the log when a node that has it becomes leader.
+         * Sets how long idempotency keys are kept, and a size that holds in the heap and on disk. A change reaches all
+         * replicas through the log when a node that has it becomes leader.
          *
          * @param time the time after a key's first use, measured in {@link Meta#elapsed}
          * @param bytes the maximum size of keys and replies, 4 KiB to 1 GiB; beyond it the oldest are dropped early
@@ -511,6 +513,36 @@ public final class StateMachine<S> {
          */
         public Builder<S> retainingKeys(Duration time, long bytes) {
             retention = new MachineOptions.Retention(time, bytes);
+            limitsKeyBytes = true;
+            return this;
+        }
+
+        /**
+         * Sets how long idempotency keys are kept; by default 24 hours. Keys and replies may use 64 MiB. While all
+         * members keep a machine's entities on disk, {@code murmuration.entities.key-bytes-max} raises that size.
+         *
+         * @param time the time after a key's first use, measured in {@link Meta#elapsed}
+         * @return this builder
+         * @throws IllegalArgumentException if the time is out of range
+         * @since 0.4.0
+         */
+        public Builder<S> retainingKeys(Duration time) {
+            retention = new MachineOptions.Retention(time, MachineOptions.Retention.DEFAULT.bytes());
+            limitsKeyBytes = false;
+            return this;
+        }
+
+        /**
+         * Makes the group keep every idempotency key for its whole time. When the keys have reached their size, a
+         * command with a new key fails with {@link io.murmuration.NotAppliedException.Overloaded} until older ones
+         * expire. Retries and commands without a key still pass. The leader decides in a dry run, as for
+         * {@link #rejectingOnException}.
+         *
+         * @return this builder
+         * @since 0.4.0
+         */
+        public Builder<S> refusingKeysWhenFull() {
+            refusesKeys = true;
             return this;
         }
 
@@ -640,7 +672,9 @@ public final class StateMachine<S> {
                     retention,
                     version,
                     upgrade,
-                    EntityState.in(initial) != null);
+                    EntityState.in(initial) != null,
+                    limitsKeyBytes,
+                    refusesKeys);
             return new StateMachine<>(this, options);
         }
 

@@ -116,7 +116,7 @@ class EntityEncodingTest {
 
         byte[] hash() {
             Digest digest = new Digest();
-            EntityHash.capture(state).addTo(digest, () -> false);
+            EntityHash.capture(state).addTo(digest, row -> {}, () -> false);
             return digest.finish();
         }
     }

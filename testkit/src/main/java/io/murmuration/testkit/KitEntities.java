@@ -7,6 +7,7 @@ import io.murmuration.machine.Fold;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.InheritedLimits;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardMachine;
@@ -82,8 +83,7 @@ final class KitEntities {
         machine.queries().forEach(type -> builder.answering((Class) type, (BiFunction) answer));
         MachineOptions options = machine.options();
         options.effects().forEach(builder::emitting);
-        builder.limitingEffects(options.backlog().effects(), options.backlog().bytes());
-        builder.retainingKeys(options.retention().time(), options.retention().bytes());
+        InheritedLimits.copy(options, builder);
         builder.version(options.version());
         if (options.upgrade() != null) {
             builder.version(options.version(), options.upgrade());

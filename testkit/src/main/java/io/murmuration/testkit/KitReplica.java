@@ -211,8 +211,11 @@ final class KitReplica<S> {
                 new Snapshot.Session(SESSION, new UUID(0, 0), SELF.node(), 1, time.elapsedMillis(), List.of());
         EntryId last = index == 0 ? EntryId.NONE : new EntryId(index, TERM);
         Sessions.Table sessions = new Sessions.Table(List.of(session), List.of());
-        return Machine.restored(
+        Machine<S> restored = Machine.restored(
                 blueprint, new Image<>(last, MEMBERS, time, blueprint.shape(), 0, sessions, state, managed));
+        // The kit lists all pending work after each command. Rows would give the same results more slowly.
+        restored.appliedState().neverMoveToRows();
+        return restored;
     }
 
     /** Returns what the leader would log in place of the entry, or null. */

@@ -84,7 +84,7 @@ public record StoredTable(TablePrefix prefix, @Nullable Path source, ByteBuffer 
                         .strip())) {
             return "lacks its manifest";
         }
-        return prefix.rows() > 0 && names.stream().noneMatch(name -> name.endsWith(".sst"))
+        return prefix.rowBytes() > 0 && names.stream().noneMatch(name -> name.endsWith(".sst"))
                 ? "lacks its table files"
                 : null;
     }

@@ -6,6 +6,7 @@ import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.LeaderCounts;
 import io.murmuration.core.apply.leader.LeaderPort;
@@ -14,6 +15,7 @@ import io.murmuration.core.apply.leader.LeaderTasks;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.text.Printable;
@@ -73,7 +75,7 @@ final class LeaderTasksDriver implements LeaderPort {
         } else if (message instanceof MachineMessage.Checked m) {
             warnOf(tasks.checked(m.result()));
         } else if (message instanceof MachineMessage.AskPending m) {
-            answer(m.answer());
+            answer(m);
         } else if (message instanceof MachineMessage.Copied m) {
             return tasks.copied(m.copy());
         } else {
@@ -88,23 +90,30 @@ final class LeaderTasksDriver implements LeaderPort {
         }
     }
 
-    private void answer(CompletableFuture<MachineMessage.Pending> answer) {
+    private void answer(MachineMessage.AskPending ask) {
+        CompletableFuture<MachineMessage.Pending> answer = ask.answer();
         if (!core.hasState()) {
             answer.completeExceptionally(new NotAppliedException.Closed(
                     "This replica is waiting for another member's snapshot. Ask another node."));
             return;
         }
         long millis = host.millis();
+        ManagedTables tables = core.appliedState().managed();
         answer.complete(new MachineMessage.Pending(
                 core.applied().index(),
                 core.time().at(millis).elapsedMillis(),
                 millis,
-                core.managed(),
+                tables.copy(),
+                tables.areRows() ? ask.ofRows().apply(tables) : null,
                 tasks.failing()));
     }
 
     void cannotRead(Peer member, List<String> keys) {
         tasks.cannotRead(member, keys, host.nanos());
+    }
+
+    void keySpace(Peer member, long bytes) {
+        tasks.keySpace(member, bytes);
     }
 
     void step() {
@@ -171,6 +180,11 @@ final class LeaderTasksDriver implements LeaderPort {
     @Override
     public void dryRunEnded(DryRun.Result result) {
         host.toLog(new LogMessage.DryRunEnded(result));
+    }
+
+    @Override
+    public void tellMembers(MachineRpc message) {
+        replica.sendToMachines(host, core.members(), message);
     }
 
     @Override

@@ -53,6 +53,7 @@ public final class MachineDriver implements Port {
     private final @Nullable ResultTracker results;
     private final @Nullable StateHashSchedule stateHashes;
     private boolean loggedChangedTypes;
+    private boolean checkedRows;
     /** The only fields that background jobs read. */
     private volatile boolean hashCancelled;
 
@@ -112,6 +113,11 @@ public final class MachineDriver implements Port {
     private void checkStoredValues() {
         scan.start();
         timer.ensure(scan.wakeAt());
+        checkPendingValues();
+    }
+
+    private void checkPendingValues() {
+        checkedRows = core.appliedState().managed().areRows();
         Supplier<UnreadableValues> job = UnreadableValues.check(core, () -> stopped);
         if (job != null) {
             background.execute(() -> host.toMachine(new MachineMessage.Checked(job.get())));
@@ -141,6 +147,9 @@ public final class MachineDriver implements Port {
         TableFailed failure = disk == null ? null : disk.failure();
         if (failure != null) {
             throw failure;
+        }
+        if (!checkedRows && core.appliedState().managed().areRows()) {
+            checkPendingValues();
         }
         if (core.hasHashRequests()) {
             perform(core.expireHashRequests(host.nanos()));
@@ -254,6 +263,10 @@ public final class MachineDriver implements Port {
         }
         if (wire.body() instanceof MachineRpc.CannotRead report && replica.owns(wire)) {
             leading.cannotRead(wire.from(), report.keys());
+            return List.of();
+        }
+        if (wire.body() instanceof MachineRpc.KeySpace space && replica.owns(wire)) {
+            leading.keySpace(wire.from(), space.bytes());
             return List.of();
         }
         if (!replica.owns(wire) || !(wire.body() instanceof OutcomeHash hash)) {

@@ -73,7 +73,12 @@ final class LogFormats {
                         "mu",
                         MachineRpc.CannotRead.class,
                         (out, report) -> out.list(report.keys(), BinaryOutput::text),
-                        in -> new MachineRpc.CannotRead(in.list(BinaryInput::text))));
+                        in -> new MachineRpc.CannotRead(in.list(BinaryInput::text))),
+                Format.first(
+                        "mk",
+                        MachineRpc.KeySpace.class,
+                        (out, report) -> out.number(report.bytes()),
+                        in -> new MachineRpc.KeySpace(in.number())));
     }
 
     /** {@return a format for each {@link SnapshotRpc}} */

@@ -2,6 +2,7 @@ package io.murmuration.actor.format;
 
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.ManagedState.Effect;
+import io.murmuration.core.model.RowCounters;
 import io.murmuration.machine.Keys;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,9 +53,45 @@ final class ManagedStateFormat {
                 to.fixed(key.contents());
             }
         });
+        RowCounters rows = state.rows();
+        if (rows != null) {
+            writeCounters(out, rows);
+        }
     }
 
-    static ManagedState read(BinaryInput in, boolean extended) {
+    private static void writeCounters(BinaryOutput out, RowCounters rows) {
+        out.number(rows.timers().sequence());
+        out.list(rows.timers().lists(), (to, list) -> {
+            to.number(list.id());
+            to.number(list.count());
+        });
+        out.number(rows.effects().sequence());
+        out.number(rows.effects().count());
+        out.number(rows.effects().bytes());
+        RowCounters.OfKeys keys = rows.keys();
+        out.number(keys.first());
+        out.number(keys.end());
+        out.number(keys.retainedFrom());
+        out.number(keys.retainedSinceMillis());
+        out.number(keys.count());
+        out.number(keys.repliesFrom());
+        out.number(keys.replyBytes());
+    }
+
+    private static RowCounters counters(BinaryInput in) {
+        return new RowCounters(
+                new RowCounters.OfTimers(
+                        in.number(), in.list(from -> new RowCounters.TimerList(from.number(), count(from)))),
+                new RowCounters.OfEffects(in.number(), count(in), in.number()),
+                new RowCounters.OfKeys(
+                        in.number(), in.number(), in.number(), in.number(), count(in), in.number(), in.number()));
+    }
+
+    private static int count(BinaryInput in) {
+        return Math.toIntExact(in.number());
+    }
+
+    static ManagedState read(BinaryInput in, boolean extended, boolean rows) {
         return new ManagedState(
                 Math.toIntExact(in.number()),
                 timers(in, extended),
@@ -72,7 +109,8 @@ final class ManagedStateFormat {
                         from.number(),
                         from.number(),
                         ClientFormats.reply(from),
-                        extended ? from.fixed() : 0)));
+                        extended ? from.fixed() : 0)),
+                rows ? counters(in) : null);
     }
 
     private static List<ManagedState.Timer> timers(BinaryInput in, boolean extended) {

@@ -36,6 +36,9 @@ public final class SnapshotFormat {
     /** Like version 6, and written if the managed state has something of feature level 5. */
     static final int WITH_PENDING_WORK = 7;
 
+    /** Like version 7, and followed by the counters of rows. It is the head of a snapshot of version 8. */
+    static final int WITH_ROWS = 9;
+
     /** Like version 3, but without the leader's clock, which is taken to equal the snapshot's time. */
     private static final int WITHOUT_CLOCK = 2;
 
@@ -115,7 +118,7 @@ public final class SnapshotFormat {
                 in.list(SnapshotFormat::gone),
                 ModelFormat.encodedState(in),
                 version >= WITH_MANAGED_STATE
-                        ? ManagedStateFormat.read(in, version == WITH_PENDING_WORK)
+                        ? ManagedStateFormat.read(in, version >= WITH_PENDING_WORK, version == WITH_ROWS)
                         : ManagedState.EMPTY);
         in.end();
         return snapshot;
@@ -139,10 +142,10 @@ public final class SnapshotFormat {
             throw new MalformedException("The snapshot holds entities, but this machine has another kind of state."
                     + " A group cannot change from one to the other.");
         }
-        if (version < WITHOUT_CLOCK || version > WITH_PENDING_WORK) {
+        if (version < WITHOUT_CLOCK || version > WITH_ROWS) {
             throw new MalformedException("The snapshot has version " + version + ", which this build does not"
                     + " support; its newest is version "
-                    + TableEnvelope.VERSION
+                    + WITH_ROWS
                     + ". Another version of Murmuration wrote it; run the same version on all nodes.");
         }
         return version;
@@ -162,7 +165,8 @@ public final class SnapshotFormat {
                 || snapshot.sessions().stream().anyMatch(session -> ClientFormats.hasExtendedReply(session.outcomes()));
         int plain = hasLevel ? WITH_LEVEL : VERSION;
         boolean extended = ManagedStateFormat.isExtended(snapshot.managed());
-        out.octet(extended ? WITH_PENDING_WORK : managed ? WITH_MANAGED_STATE : plain);
+        int inHeap = extended ? WITH_PENDING_WORK : managed ? WITH_MANAGED_STATE : plain;
+        out.octet(snapshot.managed().rows() == null ? inHeap : WITH_ROWS);
         out.uuid(snapshot.group());
         ModelFormat.write(out, snapshot.last());
         if (managed) {

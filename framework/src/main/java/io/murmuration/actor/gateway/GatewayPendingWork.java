@@ -5,6 +5,8 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.PendingWork;
 import io.murmuration.actor.MachineMessage.Pending;
 import io.murmuration.actor.gateway.PendingPages.Position;
+import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.apply.rows.RowPage;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.Intervention.Kind;
 import io.murmuration.core.model.ManagedState;
@@ -13,7 +15,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record GatewayPendingWork(
         RequestSubmitter submitter,
         PendingPages pages,
-        Supplier<CompletionStage<Pending>> copy,
+        Function<Function<ManagedTables, RowPage<?>>, CompletionStage<Pending>> copy,
         Function<Duration, CompletionStage<?>> catchUp)
         implements PendingWork {
     /** How long a change waits for this node's replica, so that the next list shows it. */
@@ -34,13 +35,15 @@ record GatewayPendingWork(
     @Override
     public CompletionStage<Page<Timer>> timers(@Nullable String after, int limit) {
         Position position = position(after, limit);
-        return copy.get().thenApply(pending -> pages.timers(pending, position, limit));
+        return copy.apply(tables -> PendingPages.timerRows(tables, position, limit))
+                .thenApply(pending -> pages.timers(pending, position, limit));
     }
 
     @Override
     public CompletionStage<Page<Effect>> effects(@Nullable String after, int limit) {
         Position position = position(after, limit);
-        return copy.get().thenApply(pending -> pages.effects(pending, position, limit));
+        return copy.apply(tables -> PendingPages.effectRows(tables, position, limit))
+                .thenApply(pending -> pages.effects(pending, position, limit));
     }
 
     private static @Nullable Position position(@Nullable String after, int limit) {

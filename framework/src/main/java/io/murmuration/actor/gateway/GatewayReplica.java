@@ -22,6 +22,8 @@ import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.status.Explainer;
 import io.murmuration.actor.status.ReplicaView;
 import io.murmuration.actor.watch.WatchStreams;
+import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.apply.rows.RowPage;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.Query;
@@ -261,13 +263,13 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
                 submitter, pages, this::pending, timeout -> read((state, index) -> index, timeout, false));
     }
 
-    private CompletionStage<MachineMessage.Pending> pending() {
+    private CompletionStage<MachineMessage.Pending> pending(Function<ManagedTables, RowPage<?>> ofRows) {
         CompletableFuture<MachineMessage.Pending> answer = new CompletableFuture<>();
         String why = submitter.stopped();
         if (why != null) {
             return RequestSubmitter.refused(new NotAppliedException.Closed(why));
         }
-        gateway.tell(new MachineMessage.AskPending(answer));
+        gateway.tell(new MachineMessage.AskPending(ofRows, answer));
         Future<?> timeout = gateway.schedule(
                 () -> answer.completeExceptionally(new NotAppliedException.Closed("The replica of group " + group
                         + " has not listed its timers and effects within murmuration.ask-timeout. Run explain on this"

@@ -4,8 +4,12 @@ import io.murmuration.PendingWork;
 import io.murmuration.PendingWork.Page;
 import io.murmuration.PendingWork.TimerState;
 import io.murmuration.actor.MachineMessage.Pending;
+import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.apply.leader.UnreadableValues;
+import io.murmuration.core.apply.rows.RowEffects;
+import io.murmuration.core.apply.rows.RowPage;
+import io.murmuration.core.apply.rows.RowTimers;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Keys;
@@ -47,6 +51,17 @@ record PendingPages(StateMachine<?> machine, Codec codec) {
             }
         }
 
+        /** The id of a row is its sequence. A position from before the items became rows starts the list again. */
+        static long sequenceOf(@Nullable Position position) {
+            return position != null && position.id().matches("#[0-9]{1,18}")
+                    ? Long.parseLong(position.id().substring(1))
+                    : -1;
+        }
+
+        static Position ofRow(long number, long sequence) {
+            return new Position(number, "#" + sequence);
+        }
+
         String text() {
             return number + "."
                     + Base64.getUrlEncoder().withoutPadding().encodeToString(id.getBytes(StandardCharsets.UTF_8));
@@ -55,7 +70,30 @@ record PendingPages(StateMachine<?> machine, Codec codec) {
 
     private record Row<T>(Position position, Supplier<T> item) {}
 
+    /** Runs on the Machine's thread. */
+    static RowPage<?> timerRows(ManagedTables tables, @Nullable Position after, int limit) {
+        return ((RowTimers) tables.timers).page(after == null ? 0 : after.number(), Position.sequenceOf(after), limit);
+    }
+
+    /** Runs on the Machine's thread. */
+    static RowPage<?> effectRows(ManagedTables tables, @Nullable Position after, int limit) {
+        return ((RowEffects) tables.effects).page(Position.sequenceOf(after), limit);
+    }
+
+    private static <T> Page<T> pageOfRows(long index, RowPage<?> page, Function<RowPage.Item<?>, Row<T>> rowOf) {
+        List<Row<T>> rows = page.items().stream().map(rowOf).toList();
+        String next = page.more() ? rows.get(rows.size() - 1).position().text() : null;
+        return new Page<>(
+                index, page.total(), rows.stream().map(row -> row.item().get()).toList(), next);
+    }
+
     Page<PendingWork.Timer> timers(Pending pending, @Nullable Position after, int limit) {
+        if (pending.rows() != null) {
+            return pageOfRows(pending.index(), pending.rows(), item -> {
+                ManagedState.Timer timer = (ManagedState.Timer) item.value();
+                return new Row<>(Position.ofRow(timer.dueMillis(), item.sequence()), () -> describe(timer, pending));
+            });
+        }
         return page(
                 pending.index(),
                 pending.state().timers(),
@@ -69,6 +107,14 @@ record PendingPages(StateMachine<?> machine, Codec codec) {
     Page<PendingWork.Effect> effects(Pending pending, @Nullable Position after, int limit) {
         Map<UUID, ManagedView.Failing> failing = new HashMap<>();
         pending.failing().forEach(each -> failing.put(each.id(), each));
+        if (pending.rows() != null) {
+            return pageOfRows(pending.index(), pending.rows(), item -> {
+                ManagedState.Effect effect = (ManagedState.Effect) item.value();
+                return new Row<>(
+                        Position.ofRow(effect.index(), item.sequence()),
+                        () -> describe(effect, item.ahead(), failing.get(effect.id()), pending));
+            });
+        }
         Map<String, Integer> seen = new HashMap<>();
         return page(
                 pending.index(),

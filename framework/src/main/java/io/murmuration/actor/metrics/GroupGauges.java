@@ -158,6 +158,7 @@ final class GroupGauges {
             gauges.add(Metric.IDEMPOTENCY_KEYS, view.keys(), "group", group);
             gauges.add(Metric.IDEMPOTENCY_KEY_BYTES, (double) view.keyBytes(), "group", group);
             gauges.add(Metric.IDEMPOTENCY_KEY_AGE_SECONDS, view.oldestKeyMillis() / 1e3, "group", group);
+            gauges.add(Metric.IDEMPOTENCY_KEY_RETENTION_SECONDS, view.keyRetentionMillis() / 1e3, "group", group);
         }
         if (view.version() > 0 || view.supportedVersion() > 0) {
             gauges.add(Metric.MACHINE_VERSION, view.version(), "group", group);

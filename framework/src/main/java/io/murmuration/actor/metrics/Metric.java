@@ -73,8 +73,9 @@ enum Metric {
     IDEMPOTENCY_KEYS("Idempotency keys that are retained."),
     IDEMPOTENCY_KEY_BYTES("Size of the retained idempotency keys and their replies."),
     IDEMPOTENCY_KEY_AGE_SECONDS("Elapsed log time since the oldest retained idempotency key was used."),
+    IDEMPOTENCY_KEY_RETENTION_SECONDS("How long idempotency keys are really kept, given their size limit."),
     ENTITIES("Entities in the replica's table."),
-    ENTITY_BYTES("Size of the encoded entities and their keys."),
+    ENTITY_BYTES("Size of the encoded entities, with their timers, effects and idempotency keys."),
     ENTITY_DISK_BYTES("Size of the table's files at the last snapshot; 0 for a table in the heap."),
     ENTITY_UNWRITTEN_BYTES("Heap that changed entities take until a snapshot writes them to the table on disk."),
     MACHINE_VERSION("The active machine version.");

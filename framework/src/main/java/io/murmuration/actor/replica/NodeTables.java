@@ -9,6 +9,7 @@ import io.murmuration.actor.table.TableEngine;
 import io.murmuration.actor.table.TableFiles;
 import io.murmuration.persistence.MurmurationStorage;
 import io.murmuration.persistence.directory.TableFolder;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ public final class NodeTables implements Extension {
 
     private static final String STORAGE = "murmuration.entities.storage";
     private static final String MEMORY = "murmuration.entities.memory-max";
+    private static final String KEY_BYTES = "murmuration.entities.key-bytes-max";
     private static final String ENGINE = "io.murmuration.rocksdb.RocksDbEngine";
     private static final long MEMORY_MIN = 1 << 20;
 
@@ -41,6 +43,7 @@ public final class NodeTables implements Extension {
     private final ClassLoader classes;
     private final @Nullable ChangesBudget changes;
     private final long engineBytes;
+    private final long keyBytes;
     private final EntityScans scans = new EntityScans();
 
     /** The files of each group's latest run. Guarded by itself. */
@@ -66,7 +69,24 @@ public final class NodeTables implements Extension {
 
         // Pekko runs the later callback first, so the tables are closed before the directory is unlocked.
         var unused = MurmurationStorage.get(system);
+        keyBytes = changes == null ? 0 : keyBytesOf(config);
         system.classicSystem().registerOnTermination(this::close);
+    }
+
+    private static long keyBytesOf(Config config) {
+        if (config.getBytes(KEY_BYTES) > 0) {
+            return config.getBytes(KEY_BYTES);
+        }
+        File directory = new File(config.getString("murmuration.data-dir")).getAbsoluteFile();
+        while (!directory.exists() && directory.getParentFile() != null) {
+            directory = directory.getParentFile();
+        }
+        return directory.getTotalSpace() / 4;
+    }
+
+    /** The disk space for the idempotency keys of all tables. */
+    long keyBytes() {
+        return keyBytes;
     }
 
     public static NodeTables of(ActorSystem<?> system) {

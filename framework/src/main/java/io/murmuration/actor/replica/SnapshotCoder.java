@@ -110,7 +110,7 @@ public record SnapshotCoder(
                 replica.self().node(),
                 rows);
         TableSnapshots snapshots = new TableSnapshots(
-                new TableSnapshots.Settings(initial, codec, node.changes(), bytesMax, progress),
+                new TableSnapshots.Settings(initial, codec, node.changes(), bytesMax, node.keyBytes(), progress),
                 heads,
                 node.filesOf(replica.group(), replica.settings()));
         return new SnapshotCoder(encode, decode, bytesMax, immutable, succeed, snapshots);

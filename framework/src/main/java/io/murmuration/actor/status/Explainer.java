@@ -253,7 +253,9 @@ public final class Explainer {
         StatusPart.OfMachine machine = replies.machine();
         LogView log = replies.log();
         return machine != null
-                && (machine.managed().emits() || machine.managed().rejectsOnException())
+                && (machine.managed().emits()
+                        || machine.managed().rejectsOnException()
+                        || machine.managed().keyLimit().refuses())
                 && machine.managed().featureLevel() >= FeatureLevel.MANAGED_STATE
                 && log != null
                 && log.leading() != null

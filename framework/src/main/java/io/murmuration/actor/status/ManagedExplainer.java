@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Explains why timers do not fire or effects are not delivered, in a group that has a leader. None of these findings
- * {@linkplain Kind#affectsReplication affects replication}.
+ * Explains why timers do not fire, effects are not delivered or idempotency keys are not kept, in a group that has a
+ * leader. None of these findings {@linkplain Kind#affectsReplication affects replication}.
  *
  * @param timeoutNanos the election timeout T
  */
@@ -71,6 +71,9 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         String full = view.waits().backlogFull();
         if (full != null && view.waits().term() == term) {
             findings.add(new Finding(Kind.BACKLOG_FULL, null, full(full)));
+        }
+        if (view.keyLimit().reached()) {
+            findings.add(new Finding(Kind.KEYS_FULL, null, keysFull(view.keyLimit())));
         }
         // Only the leader's clock decides when a timer is due.
         if (leading != null && hasSettled() && isLong(view.overdueMillis())) {
@@ -160,6 +163,28 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                 + (log.leading() == null
                         ? askLeader()
                         : "Repair or speed up the handlers, or raise the limits in limitingEffects.");
+    }
+
+    private String keysFull(ManagedView.KeyLimit limit) {
+        String promised = time(limit.retention().millis());
+        String consequence = limit.refuses()
+                ? "Commands with new keys are refused until older ones expire, after " + promised + "."
+                : "They are dropped after " + time(view.keyRetentionMillis()) + " instead of " + promised
+                        + ", and a later retry is applied again. With refusingKeysWhenFull(), new keys would be"
+                        + " refused instead.";
+        String remedy = limit.followsDisk()
+                ? "Set murmuration.entities.storage = disk on all members, and let them activate feature level "
+                        + FeatureLevel.CHECKED_REPLAY
+                        + ". If they have, raise murmuration.entities.key-bytes-max on all of them"
+                : "Raise the size in retainingKeys";
+        return String.format(
+                Locale.ROOT,
+                "The idempotency keys have reached their limit (count %,d, limit %,d bytes). %s %s, or shorten the"
+                        + " time in retainingKeys.",
+                view.keys(),
+                limit.retention().bytes(),
+                consequence,
+                remedy);
     }
 
     private String askLeader() {

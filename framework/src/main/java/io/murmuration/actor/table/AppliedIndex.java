@@ -28,13 +28,13 @@ final class AppliedIndex {
         }
     }
 
-    /** Returns only the entities of a cursor, whose last row may be this one. */
+    /** Returns a cursor that skips this row. */
     static RowCursor hiddenIn(RowCursor rows) {
         return new RowCursor() {
             @Override
             public @Nullable Row next() {
                 Row row = rows.next();
-                return row == null || row.key()[0] == KEY[0] ? null : row;
+                return row != null && Arrays.equals(row.key(), KEY) ? rows.next() : row;
             }
 
             @Override

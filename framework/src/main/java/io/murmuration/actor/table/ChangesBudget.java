@@ -53,6 +53,10 @@ public final class ChangesBudget {
             return Math.max(1, bytes / (2L * Math.max(1, replicas.get())));
         }
 
+        int replicaCount() {
+            return Math.max(1, replicas.get());
+        }
+
         void leave() {
             replicas.decrementAndGet();
             changes.close();

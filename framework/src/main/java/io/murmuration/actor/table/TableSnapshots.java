@@ -41,10 +41,16 @@ public final class TableSnapshots implements AutoCloseable {
      * @param initial the machine's initial state
      * @param disk the node's heap for changes; null for a table in the heap
      * @param bytesMax the limit of what the snapshot store keeps
+     * @param keyBytesMax the disk space for the idempotency keys of all tables on the node
      * @param progress is told now and then how many rows of a stored snapshot have been loaded
      */
     public record Settings(
-            Object initial, Codec codec, @Nullable ChangesBudget disk, long bytesMax, LongConsumer progress) {}
+            Object initial,
+            Codec codec,
+            @Nullable ChangesBudget disk,
+            long bytesMax,
+            long keyBytesMax,
+            LongConsumer progress) {}
 
     private static final int PROGRESS_ROWS = 1_000_000;
 
@@ -176,7 +182,7 @@ public final class TableSnapshots implements AutoCloseable {
             for (Row row = rows.next(); row != null; row = rows.next()) {
                 each.accept(row);
                 bytes += Row.size(row.key(), row.value());
-                if (++count % PROGRESS_ROWS == 0) {
+                if (Row.isEntity(row.key()) && ++count % PROGRESS_ROWS == 0) {
                     settings.progress().accept(count);
                 }
             }
@@ -246,7 +252,8 @@ public final class TableSnapshots implements AutoCloseable {
     }
 
     private WorkingTable newTable() {
-        WorkingTable table = new WorkingTable(files, Objects.requireNonNull(share), this::closeBefore);
+        WorkingTable table =
+                new WorkingTable(files, Objects.requireNonNull(share), settings.keyBytesMax(), this::closeBefore);
         synchronized (working) {
             working.add(table);
         }

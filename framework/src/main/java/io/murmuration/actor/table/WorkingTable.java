@@ -21,6 +21,7 @@ final class WorkingTable implements Backing {
 
     private final TableFiles files;
     private final ChangesBudget.Share budget;
+    private final long keyBytesOfNode;
     private final Consumer<WorkingTable> earlierCloser;
     private final List<Row> batch = new ArrayList<>();
     private int batchBytes;
@@ -35,9 +36,11 @@ final class WorkingTable implements Backing {
     private volatile long diskBytes;
     private volatile @Nullable TableFailed failure;
 
-    WorkingTable(TableFiles files, ChangesBudget.Share budget, Consumer<WorkingTable> earlierCloser) {
+    WorkingTable(
+            TableFiles files, ChangesBudget.Share budget, long keyBytesOfNode, Consumer<WorkingTable> earlierCloser) {
         this.files = files;
         this.budget = budget;
+        this.keyBytesOfNode = keyBytesOfNode;
         this.earlierCloser = earlierCloser;
     }
 
@@ -141,9 +144,9 @@ final class WorkingTable implements Backing {
     }
 
     @Override
-    public RowCursor unwatchedCursor() {
+    public RowCursor unwatchedCursor(byte[] from) {
         TableFiles.Table open = table;
-        return open == null ? RowCursor.EMPTY : AppliedIndex.hiddenIn(open.cursor(new byte[0]));
+        return open == null ? RowCursor.EMPTY : AppliedIndex.hiddenIn(open.cursor(from));
     }
 
     /** A query or a comparison only reports its failure to its caller, so the replica learns of it from here. */
@@ -183,6 +186,11 @@ final class WorkingTable implements Backing {
     @Override
     public long changesBytesMax() {
         return budget.snapshotBytes();
+    }
+
+    @Override
+    public long keyBytesMax() {
+        return keyBytesOfNode / budget.replicaCount();
     }
 
     @Override

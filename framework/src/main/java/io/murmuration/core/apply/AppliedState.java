@@ -3,6 +3,8 @@ package io.murmuration.core.apply;
 import io.murmuration.core.apply.OutcomeChain.Kind;
 import io.murmuration.core.apply.ReplyEncoder.CommandResult;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.rows.ManagedRows;
+import io.murmuration.core.apply.rows.RowKeys;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -54,19 +56,22 @@ public final class AppliedState<S> {
     private final boolean standalone;
     private final boolean observed;
     private final KeptFolds kept = new KeptFolds(this);
+    private final ManagedRows rows = new ManagedRows(() -> Objects.requireNonNull(table()), this::replaceTable);
 
     private S state;
     private EntryId applied = EntryId.NONE;
     private LogTime time = LogTime.START;
     private Members members;
     private Sessions sessions;
-    private ManagedTables managed = new ManagedTables(ManagedState.EMPTY);
+    private ManagedTables managed = new ManagedTables(ManagedState.EMPTY, rows);
     private @Nullable ResultTracker results;
     /** In a dry run of entities, the state that keeps the results. */
     private @Nullable AppliedState<?> original;
 
     private boolean shareable;
     private boolean enforcesBacklog;
+    private boolean movesToRows = true;
+    private long refusesKeysBeyond;
     private SentCommands sent = SentCommands.UNCHECKED;
     private long ticks;
     private long resumes;
@@ -113,7 +118,8 @@ public final class AppliedState<S> {
         members = image.members();
         chain.restore(image.shape(), image.chain());
         history.restart(applied.index());
-        managed = new ManagedTables(image.managed());
+        rows.restored();
+        managed = new ManagedTables(image.managed(), rows);
         history.version(managed.version);
         sessions = new Sessions(bounds, image.sessions(), image.time().elapsedMillis());
         if (results != null) {
@@ -135,6 +141,10 @@ public final class AppliedState<S> {
     /** The application's entities, or null if it has another kind of state. */
     public @Nullable RowTable table() {
         return RowTable.of(state);
+    }
+
+    private void replaceTable(RowTable next) {
+        state = next.placedIn(state);
     }
 
     /** Frees the changes to entities that a snapshot has written to the disk. */
@@ -239,6 +249,16 @@ public final class AppliedState<S> {
         enforcesBacklog = true;
     }
 
+    /** Makes {@link #fold} throw {@link KeysFull} at this size of keys and replies. Only a dry run may do that. */
+    public void refuseKeysBeyond(long bytes) {
+        refusesKeysBeyond = bytes;
+    }
+
+    /** Leaves timers, effects and keys where they are. Only a state that is never stored or compared may do that. */
+    public void neverMoveToRows() {
+        movesToRows = false;
+    }
+
     /** Makes {@link #fold} throw {@link SentTooLarge}. Only a dry run may do that. */
     public void limitSent(SentCommands limit) {
         sent = limit;
@@ -259,13 +279,14 @@ public final class AppliedState<S> {
      *
      * @param answers collects the replies, or null if another node sends them
      * @throws FoldFailed if the entry cannot be applied
-     * @throws TableFailed if its entity cannot be read from the disk
+     * @throws TableFailed if a row cannot be read from the disk. The entry may then be applied in part
      */
     public void fold(Entry entry, @Nullable ReplyBatcher answers) {
         LogTime now = time.at(entry.timeMillis());
         // A standalone Machine has no feature level, and no log of an earlier release.
         sessions.forgetBySize(!holdsTimers() && !standalone);
         sessions.at(now);
+        rows.begin(entry.index());
         managed.keys.at(now.elapsedMillis());
         Payload payload = entry.payload();
         Reply.Aborted aborted = null;
@@ -295,9 +316,22 @@ public final class AppliedState<S> {
             throw new InvariantViolation("Group " + group + " cannot apply the entry " + entry.id() + " of the kind "
                     + payload.getClass().getSimpleName() + ". A committed entry is never skipped.");
         }
+        maintainRows(entry.index());
         time = now;
         applied = entry.id();
         kept.take(applied);
+    }
+
+    private void maintainRows(long index) {
+        if (managed.keys instanceof RowKeys keys) {
+            keys.deleteDropped();
+            if (original != null) {
+                original.kept.addRows(index, rows.writtenBytes());
+            }
+        } else if (movesToRows && members.featureLevel() >= FeatureLevel.CHECKED_REPLAY && table() != null) {
+            rows.begin(index);
+            managed.moveTo(rows);
+        }
     }
 
     private void open(EntryId id, LogTime now, Payload.OpenSession asked, @Nullable ReplyBatcher answers) {
@@ -348,6 +382,9 @@ public final class AppliedState<S> {
             @Nullable ReplyBatcher answers) {
         ManagedState.Key used = managed.keys.firstOf(keyed.spellings());
         if (used == null) {
+            if (refusesKeysBeyond > 0 && aborted == null) {
+                KeysFull.requireRoom(managed.keys, keyed.retained(), refusesKeysBeyond);
+            }
             Reply reply = run(id, now, keyed.command(), aborted, answers);
             // A full backlog is temporary, so the key stays free for the retry.
             if (aborted == null || aborted.cause() != Cause.BACKLOG_FULL) {
@@ -388,7 +425,7 @@ public final class AppliedState<S> {
         }
         Folded<S> folded = folded(id, now, command);
         sent.requireDeliverable(folded.actions(), codec);
-        return commit(id, now, admitted(folded), answers);
+        return commit(id, now, admitted(folded), answers, () -> {});
     }
 
     /** The timer that an entry fires at this time, or null. */
@@ -411,8 +448,7 @@ public final class AppliedState<S> {
             fired++;
         } else if (aborted == null) {
             Folded<S> folded = admitted(timer, folded(id, now, timer.command()));
-            managed.timers.cancel(timer.key());
-            commit(id, now, folded, null);
+            commit(id, now, folded, null, () -> managed.timers.cancel(timer.key()));
             fired++;
         } else {
             managed.timers.cancel(timer.key());
@@ -456,8 +492,7 @@ public final class AppliedState<S> {
             reuse(id, now, known, null);
         } else {
             Folded<S> folded = admitted(first, folded(id, now, completed.result()));
-            managed.remove(completed.key(), first);
-            commit(id, now, folded, null);
+            commit(id, now, folded, null, () -> managed.remove(completed.key(), first));
         }
     }
 
@@ -562,11 +597,13 @@ public final class AppliedState<S> {
                 folded.actions(), key -> managed.effects.whyFullForRelayed(key, limit, relayed.senderFill()));
     }
 
-    private Reply commit(EntryId id, LogTime now, Folded<S> folded, @Nullable ReplyBatcher answers) {
+    /** {@code removal} removes the fold's timer or effect. It may change rows, so it runs on the fold's table. */
+    private Reply commit(EntryId id, LogTime now, Folded<S> folded, @Nullable ReplyBatcher answers, Runnable removal) {
         if (results != null) {
             results.folded(id.index(), folded.command(), folded.result());
         }
         CommandResult executed = adopt(id, now, folded);
+        removal.run();
         if (original != null) {
             original.keep(folded, executed, shareable);
         }
@@ -599,6 +636,7 @@ public final class AppliedState<S> {
             results.reused(id.index(), known.sums());
         }
         replaceState(known.appliedTo(Objects.requireNonNull(state)));
+        known.edits().forEach(edit -> rows.ownedBy(edit.key()));
         history.add(id, now, known.command(), known.result().reply());
         return finish(id, now, known.result(), known.actions(), known.meta(), answers);
     }
@@ -621,6 +659,10 @@ public final class AppliedState<S> {
     private CommandResult adopt(EntryId id, LogTime now, Folded<S> folded) {
         state = folded.result().state();
         RowTable table = table();
+        RowTable.Write write = table == null ? null : table.writeAt(id.index());
+        if (write != null) {
+            rows.ownedBy(write.edit().key());
+        }
         if (table != null && table.holdsLargeWrite()) {
             state = table.withoutWrite().placedIn(state);
         }

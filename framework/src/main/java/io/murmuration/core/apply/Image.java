@@ -1,5 +1,7 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.rows.ManagedRows;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -46,6 +48,13 @@ public record Image<S>(
     public Image(
             EntryId last, Members members, LogTime time, long shape, long chain, Sessions.Table sessions, S state) {
         this(last, members, time, shape, chain, sessions, state, ManagedState.EMPTY);
+    }
+
+    /** Returns a copy whose managed state lists what is in rows, which only tests can afford. */
+    public Image<S> listed() {
+        ManagedRows rows = new ManagedRows(() -> Objects.requireNonNull(RowTable.of(state)), unchanged -> {});
+        ManagedState all = managed.rows() == null ? managed : new ManagedTables(managed, rows).listed();
+        return new Image<>(last, members, time, shape, chain, sessions, state, all);
     }
 
     /** Returns a copy with another application state. */

@@ -4,7 +4,6 @@ import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.ManagedState;
-import java.util.List;
 import java.util.Objects;
 
 /** Applies an operator's {@link Intervention}. It decodes nothing, so it has the same result on every release. */
@@ -40,10 +39,10 @@ final class Interventions {
     }
 
     private static Reply retryAll(Timers timers) {
-        if (timers.setAside().isEmpty()) {
+        if (timers.setAsideCount() == 0) {
             return new Reply.Declined("No timer is set aside.");
         }
-        List.copyOf(timers.setAside()).forEach(timer -> timers.hold(timer, null));
+        timers.retryAll();
         return Reply.Replied.VOID;
     }
 

@@ -17,8 +17,12 @@ public final class KeptFolds {
 
     private final AppliedState<?> committed;
     private final ArrayDeque<KeptFold> folds = new ArrayDeque<>(0);
+    private final ArrayDeque<WrittenRows> rows = new ArrayDeque<>(0);
     private long bytes;
+    private long rowBytes;
     private boolean reusable = true;
+
+    private record WrittenRows(long index, long bytes) {}
 
     KeptFolds(AppliedState<?> committed) {
         this.committed = committed;
@@ -38,9 +42,20 @@ public final class KeptFolds {
         }
     }
 
+    /** Counts the rows of timers, effects and keys that a dry run has written. Applying its entry writes them again. */
+    void addRows(long index, long written) {
+        if (written > 0) {
+            rows.add(new WrittenRows(index, written));
+            rowBytes += written;
+        }
+    }
+
     /** Removes the results up to an entry, and returns its own if that can be used. */
     @Nullable
     KeptFold take(EntryId id) {
+        while (!rows.isEmpty() && rows.element().index() <= id.index()) {
+            rowBytes -= rows.remove().bytes();
+        }
         KeptFold last = null;
         while (!folds.isEmpty() && folds.element().meta().index() <= id.index()) {
             last = folds.remove();
@@ -58,13 +73,15 @@ public final class KeptFolds {
     public void clear() {
         folds.clear();
         bytes = 0;
+        rows.clear();
+        rowBytes = 0;
         reusable = true;
     }
 
     /** By how much the results for a table on disk exceed their limit. Dry runs wait while it is positive. */
     public long excessBytes() {
         Backing disk = disk();
-        return disk == null ? 0 : bytes - disk.changesBytesMax();
+        return disk == null ? 0 : bytes - disk.changesBytesMax() + rowBytes;
     }
 
     /** The size of all results but the newest, which alone may exceed the limit. */

@@ -191,7 +191,8 @@ public final class Machine<S> {
         }
 
         List<Effect> effects = new ArrayList<>(answers.effects());
-        if (!applied().equals(before)) {
+        // A table that fails may leave an entry applied in part, which no read and no stored digest may see.
+        if (!applied().equals(before) && !(failure instanceof TableFailed)) {
             effects.add(new Effect.Progressed(applied().index()));
             serve(effects);
         }
@@ -529,9 +530,9 @@ public final class Machine<S> {
         return appliedState.sessions();
     }
 
-    /** {@return a copy of the timers, effects and idempotency keys at {@link #applied}; takes linear time} */
+    /** {@return a copy of the timers, effects and idempotency keys at {@link #applied}; reads all their rows} */
     public ManagedState managed() {
-        return appliedState.managed().copy();
+        return appliedState.managed().listed();
     }
 
     public AppliedState<S> appliedState() {

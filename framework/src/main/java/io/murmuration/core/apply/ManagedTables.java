@@ -1,16 +1,26 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.rows.ManagedRows;
+import io.murmuration.core.apply.rows.RowEffects;
+import io.murmuration.core.apply.rows.RowKeys;
+import io.murmuration.core.apply.rows.RowTimers;
 import io.murmuration.core.apply.tables.EffectBacklog;
+import io.murmuration.core.apply.tables.HeapEffects;
+import io.murmuration.core.apply.tables.HeapKeys;
+import io.murmuration.core.apply.tables.HeapTimers;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.RowCounters;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -19,12 +29,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The mutable form of {@link ManagedState}, and the actions of folds on it. Not thread-safe. */
+/**
+ * The mutable form of {@link ManagedState}, and the actions of folds on it. The three tables are replaced when they
+ * become rows, so nothing may keep a reference to them. Not thread-safe.
+ */
 public final class ManagedTables {
 
-    public final Timers timers;
-    public final EffectBacklog effects;
-    public final IdempotencyKeys keys;
+    public Timers timers;
+    public EffectBacklog effects;
+    public IdempotencyKeys keys;
     public int version;
 
     /** On the leader, receives the name of each effect key whose parked timers may be able to fire. */
@@ -39,15 +52,61 @@ public final class ManagedTables {
      */
     record Prepared(Action action, @Nullable Encoded value, long digest) {}
 
-    ManagedTables(ManagedState state) {
-        timers = new Timers(state.timers());
-        effects = new EffectBacklog(state.effects());
-        keys = new IdempotencyKeys(state.retention(), state.keys());
+    ManagedTables(ManagedState state, ManagedRows rows) {
+        RowCounters counters = state.rows();
+        timers = counters == null ? new HeapTimers(state.timers()) : new RowTimers(rows, counters.timers());
+        effects = counters == null ? new HeapEffects(state.effects()) : new RowEffects(rows, counters.effects());
+        keys = counters == null
+                ? new HeapKeys(state.retention(), state.keys())
+                : new RowKeys(rows, state.retention(), counters.keys());
         version = state.version();
     }
 
-    ManagedState copy() {
+    public boolean isEmpty() {
+        return timers.count() == 0 && effects.count() == 0 && keys.count() == 0;
+    }
+
+    public boolean areRows() {
+        return keys instanceof RowKeys;
+    }
+
+    /** What a snapshot holds besides any rows. */
+    public ManagedState copy() {
+        if (!areRows()) {
+            return listed();
+        }
+        RowCounters counters = new RowCounters(
+                ((RowTimers) timers).counters(), ((RowEffects) effects).counters(), ((RowKeys) keys).counters());
+        return new ManagedState(version, List.of(), List.of(), keys.retention(), List.of(), counters);
+    }
+
+    /** Also reads any rows into the heap, which only tests can afford. */
+    ManagedState listed() {
         return new ManagedState(version, timers.copy(), effects.copy(), keys.retention(), keys.copy());
+    }
+
+    /** Moves everything from the heap into rows, in an order that is the same on all replicas. */
+    void moveTo(ManagedRows rows) {
+        List<ManagedState.Timer> oldTimers = timers.copy();
+        List<ManagedState.Effect> oldEffects = effects.copy();
+        List<ManagedState.Key> oldKeys = keys.copy();
+        Consumer<String> listener = effects.listener();
+        timers = new RowTimers(rows, RowCounters.INITIAL.timers());
+        effects = new RowEffects(rows, RowCounters.INITIAL.effects());
+        keys = new RowKeys(rows, keys.retention(), RowCounters.INITIAL.keys());
+        oldEffects.sort(Comparator.comparingLong(ManagedState.Effect::index));
+        drain(oldTimers, ((RowTimers) timers)::adopt);
+        drain(oldEffects, effects::add);
+        drain(oldKeys, ((RowKeys) keys)::adopt);
+        effects.listen(listener);
+    }
+
+    /** Releases each item at once, so that the heap never holds both forms of all. */
+    private static <T> void drain(List<T> items, Consumer<T> target) {
+        Collections.reverse(items);
+        while (!items.isEmpty()) {
+            target.accept(items.remove(items.size() - 1));
+        }
     }
 
     /** Encodes a fold's actions. Changes nothing, and throws if a value cannot be encoded. */

@@ -1,6 +1,7 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.entities.EntityHash;
+import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Digest;
@@ -9,7 +10,9 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.RowCounters;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.spi.EntityState;
 import java.util.HexFormat;
 import java.util.List;
@@ -46,7 +49,7 @@ final class StateHash {
         }
         hash.digest.bytes(codec.hashState(EntityState.withoutTable(image.state()), cancelled));
         if (entities != null) {
-            entities.addTo(hash.digest, cancelled);
+            entities.addTo(hash.digest, row -> hash.row(row, codec, cancelled), cancelled);
         }
         return HexFormat.of().formatHex(hash.digest.finish(), 0, HASH_BYTES);
     }
@@ -73,8 +76,36 @@ final class StateHash {
         digest.number(managed.version())
                 .number(managed.retention().millis())
                 .number(managed.retention().bytes());
-        digest.number(managed.timers().size());
-        for (ManagedState.Timer timer : managed.timers()) {
+        for (List<? extends Record> items : List.of(managed.timers(), managed.effects(), managed.keys())) {
+            digest.number(items.size());
+            items.forEach(item -> item(item, codec, cancelled));
+        }
+        RowCounters rows = managed.rows();
+        if (rows != null) {
+            rows.timers().lists().forEach(list -> digest.number(list.id()).number(list.count()));
+            digest.number(rows.timers().sequence())
+                    .number(rows.effects().sequence())
+                    .number(rows.effects().count());
+            RowCounters.OfKeys keys = rows.keys();
+            digest.number(keys.first())
+                    .number(keys.end())
+                    .number(keys.retainedFrom())
+                    .number(keys.retainedSinceMillis());
+        }
+    }
+
+    private void row(Row row, Codec codec, BooleanSupplier cancelled) {
+        digest.bytes(row.key());
+        Record content = RowFormat.contentOf(row);
+        if (content != null) {
+            item(content, codec, cancelled);
+        } else if (RowFormat.isComparable(row)) {
+            digest.bytes(row.value());
+        }
+    }
+
+    private void item(Record item, Codec codec, BooleanSupplier cancelled) {
+        if (item instanceof ManagedState.Timer timer) {
             digest.text(timer.key()).number(timer.dueMillis());
             if (timer.hold() instanceof ManagedState.Parked parked) {
                 digest.text(parked.queue());
@@ -82,14 +113,11 @@ final class StateHash {
             if (!(timer.hold() instanceof ManagedState.SetAside)) {
                 value(timer.command(), codec, cancelled);
             }
-        }
-        digest.number(managed.effects().size());
-        for (ManagedState.Effect effect : managed.effects()) {
+        } else if (item instanceof ManagedState.Effect effect) {
             digest.text(effect.key()).uuid(effect.id()).number(effect.index()).number(effect.timeMillis());
             value(effect.value(), codec, cancelled);
-        }
-        digest.number(managed.keys().size());
-        for (ManagedState.Key key : managed.keys()) {
+        } else {
+            ManagedState.Key key = (ManagedState.Key) item;
             digest.text(key.key()).number(key.fingerprint()).number(key.index()).number(key.elapsedMillis());
         }
     }

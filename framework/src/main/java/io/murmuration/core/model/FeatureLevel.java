@@ -27,7 +27,10 @@ public final class FeatureLevel {
      */
     public static final int PENDING_WORK = 5;
 
-    /** Replicas store digests of what they have applied, and check every replay against them. */
+    /**
+     * Replicas store digests of what they have applied, and check every replay against them. A machine of entities
+     * keeps its timers, effects and idempotency keys as rows.
+     */
     public static final int CHECKED_REPLAY = 6;
 
     /** The highest level that this build supports. */

@@ -30,6 +30,14 @@ public sealed interface MachineRpc extends Rpc {
     }
 
     /**
+     * Tells the other members how much disk space the sender has for the group's idempotency keys. It replaces the
+     * sender's previous report. Needs {@link FeatureLevel#CHECKED_REPLAY}.
+     *
+     * @param bytes 0 if its table is in the heap
+     */
+    record KeySpace(long bytes) implements MachineRpc {}
+
+    /**
      * Asks a member for the hash of its whole state at an index. Sent to the member's Gateway, and repeated until the
      * comparison ends. Only a node that has answered {@link #probe} with a {@link HashReport} can read it.
      *

@@ -13,8 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param timers the pending timers, by due time and then in the order in which they were scheduled
  * @param effects the undelivered effects; those of one key are adjacent and in order
  * @param keys the retained idempotency keys, oldest first
+ * @param rows not null if all three are rows of the state's table, so that the lists are empty
  */
-public record ManagedState(int version, List<Timer> timers, List<Effect> effects, Retention retention, List<Key> keys) {
+public record ManagedState(
+        int version,
+        List<Timer> timers,
+        List<Effect> effects,
+        Retention retention,
+        List<Key> keys,
+        @Nullable RowCounters rows) {
     private static final int NAME_LENGTH_MAX = 256;
     private static final String HASHED = "sha256:";
 
@@ -26,6 +33,11 @@ public record ManagedState(int version, List<Timer> timers, List<Effect> effects
         timers = List.copyOf(timers);
         effects = List.copyOf(effects);
         keys = List.copyOf(keys);
+    }
+
+    /** Creates a state without rows. */
+    public ManagedState(int version, List<Timer> timers, List<Effect> effects, Retention retention, List<Key> keys) {
+        this(version, timers, effects, retention, keys, null);
     }
 
     /** {@return whether this equals {@link #EMPTY}} */
@@ -68,7 +80,7 @@ public record ManagedState(int version, List<Timer> timers, List<Effect> effects
      * A pending timer.
      *
      * @param dueMillis the elapsed log time from which it may fire
-     * @param sequence orders timers that are due together; local to a replica, and not stored
+     * @param sequence orders timers that are due together; local to a replica unless the timer is a row
      * @param hold why it does not fire although it is due, or null
      */
     public record Timer(

@@ -13,8 +13,8 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.RowCounters;
 import io.murmuration.core.model.Snapshot;
-import io.murmuration.core.model.table.TableEnvelope;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -102,7 +102,23 @@ class SnapshotFormatTest {
                 managed(WireSamples.THREE.withFeatureLevel(3).withMachineVersion(2)));
         samples.put("Snapshot with managed state before an activation", managed(WireSamples.THREE));
         samples.put("Snapshot with held timers and unrestricted keys", held());
+        samples.put("Snapshot with the counters of rows", withRows());
         return samples;
+    }
+
+    private static Snapshot withRows() {
+        RowCounters counters = new RowCounters(
+                new RowCounters.OfTimers(
+                        300,
+                        List.of(
+                                new RowCounters.TimerList(0, 4),
+                                new RowCounters.TimerList(1, 5),
+                                new RowCounters.TimerList(3, 6))),
+                new RowCounters.OfEffects(9, 8, 7),
+                new RowCounters.OfKeys(10, 5L << 30, 11, 12, 13, 14, 15));
+        return with(
+                WireSamples.THREE.withFeatureLevel(FeatureLevel.CHECKED_REPLAY),
+                new ManagedState(2, List.of(), List.of(), ManagedState.Retention.INITIAL, List.of(), counters));
     }
 
     private static Snapshot managed(Members members) {
@@ -190,11 +206,11 @@ class SnapshotFormatTest {
     @Test
     void refusesAnotherVersion() {
         byte[] bytes = SnapshotFormat.toBlocks(FULL, MAX).joined();
-        bytes[0] = TableEnvelope.VERSION + 1;
+        bytes[0] = SnapshotFormat.WITH_ROWS + 1;
 
         assertThatThrownBy(() -> SnapshotFormat.fromBlocks(Blocks.of(bytes)))
                 .isInstanceOf(MalformedException.class)
-                .hasMessageContaining("version " + (TableEnvelope.VERSION + 1))
+                .hasMessageContaining("version " + (SnapshotFormat.WITH_ROWS + 1))
                 .hasMessageContaining("same version");
     }
 

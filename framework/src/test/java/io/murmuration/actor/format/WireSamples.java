@@ -199,6 +199,7 @@ public final class WireSamples {
                 new SnapshotRpc.SnapshotChunk(SNAPSHOT, 65536, Blocks.of(new byte[] {0, -1, 127}), true));
         bodies.put("SnapshotArrived", new SnapshotRpc.SnapshotArrived(SNAPSHOT));
         bodies.put("SnapshotGone", new SnapshotRpc.SnapshotGone(SNAPSHOT));
+        bodies.put("KeySpace", new MachineRpc.KeySpace(5L << 30));
         bodies.put("CannotRead", new MachineRpc.CannotRead(List.of("ann", "bob")));
         bodies.put("OutcomeHash", new MachineRpc.OutcomeHash(4096, 0x7172_7374_7576_7778L, 0x8123_4567_89AB_CDEFL));
         bodies.put("HashWanted", new MachineRpc.HashWanted(GROUP, 3, 4096, true, 3000));

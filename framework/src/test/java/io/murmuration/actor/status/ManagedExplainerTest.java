@@ -10,6 +10,7 @@ import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.PeerNotices;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -30,13 +31,32 @@ final class ManagedExplainerTest {
     private String full;
     private ManagedView.Failing failing;
     private ManagedView.Blocked blocked = ManagedView.Blocked.NONE;
+    private ManagedView.KeyLimit keyLimit = ManagedView.KeyLimit.NONE;
 
     /** The Machine has two timers, and three effects of which the oldest was emitted an hour ago. */
     private Explanation explained() {
         ManagedView.Delivering delivering = new ManagedView.Delivering(1, 9, 7, failing == null ? 0 : 1, failing);
         ManagedView.Waits waits = new ManagedView.Waits(term, termMillis, stuckMillis, copyingMillis, full);
         ManagedView view = new ManagedView(
-                0, 0, level, 2, overdueMillis, 0, 3, 900, HOUR, delivering, 0, 0, 0, 0, true, true, waits, blocked);
+                0,
+                0,
+                level,
+                2,
+                overdueMillis,
+                0,
+                3,
+                900,
+                HOUR,
+                delivering,
+                186_413,
+                0,
+                37_000,
+                0,
+                true,
+                true,
+                waits,
+                blocked,
+                keyLimit);
         LogView log = situation.replies().log();
         LogView changed = new LogView(
                 log.last(),
@@ -143,5 +163,16 @@ final class ManagedExplainerTest {
         copyingMillis = -1;
         situation.gateway = new ClientView(1, 300, 1 << 20, 2_000_000_000, "n1", null, "n1", null);
         assertThat(only(Kind.NOT_ANSWERED)).contains("in a dry run").doesNotContain("has not responded");
+    }
+
+    @Test
+    void keysThatAreDroppedEarlyAreReportedWithTheirRealRetention() {
+        keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, false, true);
+        assertThat(only(Kind.KEYS_FULL)).contains("186,413", "after 37", "applied again", "storage = disk");
+
+        keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, true, false);
+        assertThat(only(Kind.KEYS_FULL))
+                .contains("are refused", "retainingKeys")
+                .doesNotContain("applied again");
     }
 }

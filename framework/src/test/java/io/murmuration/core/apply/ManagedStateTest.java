@@ -4,6 +4,7 @@ import static io.murmuration.core.apply.Scripted.mail;
 import static io.murmuration.core.apply.Scripted.timer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.tables.HeapKeys;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Blocks;
@@ -206,8 +207,8 @@ class ManagedStateTest {
     @Test
     void theSizeOfRepliesDoesNotDecideWhichKeysAreRetained() {
         ManagedState.Retention retention = new ManagedState.Retention(1_000, 8_192);
-        IdempotencyKeys small = new IdempotencyKeys(retention, List.of());
-        IdempotencyKeys large = new IdempotencyKeys(retention, List.of());
+        IdempotencyKeys small = new HeapKeys(retention, List.of());
+        IdempotencyKeys large = new HeapKeys(retention, List.of());
 
         for (int index = 1; index <= 100; index++) {
             Reply big = index % 2 == 0
@@ -225,7 +226,7 @@ class ManagedStateTest {
         assertThat(large.get("k80").reply()).isEqualTo(Reply.Unencodable.EVICTED);
         assertThat(large.get("k81").reply()).isInstanceOf(Reply.Declined.class);
         assertThat(large.get("k100").reply()).isInstanceOf(Reply.Replied.class);
-        assertThat(new IdempotencyKeys(retention, large.copy()).bytes()).isEqualTo(large.bytes());
+        assertThat(new HeapKeys(retention, large.copy()).bytes()).isEqualTo(large.bytes());
     }
 
     @Test

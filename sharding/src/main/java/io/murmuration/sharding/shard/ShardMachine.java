@@ -8,6 +8,7 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.InheritedLimits;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
@@ -91,8 +92,7 @@ public final class ShardMachine<S> {
         if (options.rejectsOnException()) {
             builder.rejectingOnException();
         }
-        builder.limitingEffects(options.backlog().effects(), options.backlog().bytes());
-        builder.retainingKeys(options.retention().time(), options.retention().bytes());
+        InheritedLimits.copy(options, builder);
         builder.version(options.version());
         MachineOptions.Upgrade upgrade = options.upgrade();
         if (upgrade != null) {

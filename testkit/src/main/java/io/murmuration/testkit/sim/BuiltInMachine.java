@@ -31,7 +31,7 @@ enum BuiltInMachine {
         if (this == ENTITIES || this == SHARDED_ENTITIES) {
             Wallets wallets = new Wallets(seed, isSharded());
             return settings.apply(clusterOf(wallets)
-                            .keyed(Wallets::key)
+                            .keyed(isSharded() ? Wallets::key : Jobs::key)
                             .withoutEncoding()
                             .seed(seed))
                     .runQuietly(wallets);

@@ -76,7 +76,7 @@ final class EntityMutants {
                                 "Row next = order <= 0 ? change : row;",
                                 "Row next = order < 0 ? change : row;")
                         .withEntities("LOSS")
-                        .caughtBy("SAME_STATE", "TRUE_READ"));
+                        .caughtBy("MANAGED_STATE", "SAME_STATE", "TRUE_READ"));
     }
 
     static List<Mutant> recovery() {
@@ -109,7 +109,7 @@ final class EntityMutants {
                                 "diskBytes = writeBatch().diskBytes();",
                                 "batch.clear(); diskBytes = writeBatch().diskBytes();")
                         .withEntities("CRASH")
-                        .caughtBy("SAME_STATE", "TRUE_READ"));
+                        .caughtBy("MANAGED_STATE", "SAME_STATE", "TRUE_READ"));
     }
 
     static List<Mutant> transfers() {
@@ -132,7 +132,7 @@ final class EntityMutants {
                 Mutant.of("successor folded before its last rows", SOURCE, "a member of a recovered group diverges")
                         .patch(SNAPSHOTS, "must find every row. disk.endImport();", "must find every row.")
                         .withEntities("LOST_MAJORITY")
-                        .caughtBy("SAME_STATE", "SUCCESSION"),
+                        .caughtBy("INCIDENT_FOUND", "SAME_STATE", "SUCCESSION"),
                 Mutant.of("successor's index in its checkpoint", SOURCE, "a member of a recovered group cannot restart")
                         .patch(SNAPSHOTS, "disk.checkpoint(rowsIndex[0])", "disk.checkpoint(image.last().index())")
                         .withEntities("LOST_MAJORITY", "RESTORE_BACKUP")

@@ -22,11 +22,11 @@ final class ManagedMutants {
                         .withJobs("CRASH")
                         .caughtBy("TIMER_ONCE"),
                 Mutant.of("a fired timer stays", "timers", "a timer fires twice")
-                        .patch(STATE, "managed.timers.cancel(timer.key()); commit(", "commit(")
+                        .patch(STATE, "() -> managed.timers.cancel(timer.key())", "() -> {}")
                         .withJobs("CRASH")
                         .caughtBy("TIMER_ONCE", "MANAGED_STATE"),
                 Mutant.of("a snapshot omits timers", "timers", "a timer never fires after a restart")
-                        .patch(TABLES, "timers.copy()", "List.of()")
+                        .patch(TABLES, "timers.copy(),", "List.of(),")
                         .withJobs("CRASH")
                         .caughtBy("MANAGED_STATE"),
                 Mutant.of("no tick in an idle log", "timers", "a long timer fires late")
@@ -87,7 +87,7 @@ final class ManagedMutants {
                         .withJobs("CRASH")
                         .caughtBy("KEY_ONCE", "MANAGED_STATE"),
                 Mutant.of("a snapshot omits keys", "idempotency keys", "a retry is applied again after a restart")
-                        .patch(TABLES, "keys.copy()", "List.of()")
+                        .patch(TABLES, "keys.copy())", "List.of())")
                         .withJobs("CRASH")
                         .caughtBy("MANAGED_STATE"),
                 Mutant.of("any command gets a key's reply", "idempotency keys", "a new command is silently dropped")

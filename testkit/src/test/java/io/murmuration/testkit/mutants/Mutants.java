@@ -86,6 +86,8 @@ final class Mutants {
         all.addAll(EntityMutants.folds());
         all.addAll(EntityMutants.pages());
         all.addAll(EntityMutants.unreadable());
+        all.addAll(RowMutants.stored());
+        all.addAll(RowMutants.leading());
         all.addAll(AvailabilityMutants.lastingFaults());
         all.addAll(AvailabilityMutants.plannedWork());
         return all;

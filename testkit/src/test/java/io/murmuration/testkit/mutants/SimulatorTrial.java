@@ -104,7 +104,9 @@ public final class SimulatorTrial implements Trial {
                     .run(wallets);
         } else {
             runGroup(
-                    SimulatedCluster.of(wallets.machine()).handling(Wallets.Notice.class, Wallets::handle),
+                    SimulatedCluster.of(wallets.machine())
+                            .handling(Wallets.Notice.class, Wallets::handle)
+                            .keyed(Jobs::key),
                     seed,
                     wallets);
         }

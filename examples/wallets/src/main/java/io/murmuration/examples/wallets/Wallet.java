@@ -69,7 +69,7 @@ public record Wallet(String owner, String address, long balance, long held) {
                 .answering(Balance.class, Balance::wallet, (wallet, query) -> wallet.balance())
                 .paging(Wallets.class, Wallet::range, (page, query) -> page)
                 .emitting(TopUp.class)
-                .retainingKeys(Duration.ofHours(1), 4 << 20) // unlike the wallets, these stay in the heap
+                .retainingKeys(Duration.ofHours(1))
                 .rejectingOnException()
                 .build(Question.class);
     }

@@ -17,10 +17,10 @@ public interface Backing {
     RowCursor cursor(byte[] from);
 
     /**
-     * A cursor over all rows whose exceptions do not become the {@link #failure}. Otherwise the scan after each start
-     * would keep a replica down for a corrupt block that no request needs.
+     * A cursor whose exceptions do not become the {@link #failure}. Otherwise the scan after each start would keep a
+     * replica down for a corrupt block that no request needs.
      */
-    RowCursor unwatchedCursor();
+    RowCursor unwatchedCursor(byte[] from);
 
     /** The index of the latest table whose changes have begun to be written. Earlier tables are no longer readable. */
     long writingIndex();
@@ -30,6 +30,9 @@ public interface Backing {
 
     /** The heap that changes may take before a snapshot is due. */
     long changesBytesMax();
+
+    /** This replica's share of the node's disk space for idempotency keys. */
+    long keyBytesMax();
 
     TableMemory memory();
 

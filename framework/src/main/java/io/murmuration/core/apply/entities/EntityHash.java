@@ -5,6 +5,7 @@ import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Hashes the entities of one state in constant memory, while its replica continues. It must be closed. */
@@ -24,15 +25,20 @@ public final class EntityHash implements AutoCloseable {
         return table == null ? null : new EntityHash(table);
     }
 
-    /** Reads and decodes every entity, on any thread. */
-    public void addTo(Digest digest, BooleanSupplier cancelled) {
+    /** Reads and decodes every entity, on any thread, and passes on the other rows. */
+    public void addTo(Digest digest, Consumer<Row> others, BooleanSupplier cancelled) {
         long count = 0;
         for (Row row = rows.next(); row != null; row = rows.next()) {
             if (cancelled.getAsBoolean()) {
                 throw new Codec.CodecException("the comparison was cancelled.", null);
             }
-            table.hash(row, digest);
-            hashed = ++count;
+            if (Row.isEntity(row.key())) {
+                table.hash(row, digest);
+                count++;
+            } else {
+                others.accept(row);
+            }
+            hashed = count;
         }
         digest.number(count).number(table.size());
     }

@@ -47,7 +47,7 @@ public final class EntityScan implements AutoCloseable {
         String first = "";
         int count = 0;
         try {
-            for (Row row = rows.next(); row != null; row = rows.next()) {
+            for (Row row = rows.next(); row != null && Row.isEntity(row.key()); row = rows.next()) {
                 String error = whyUnreadable(row);
                 if (error != null) {
                     first = unreadable.isEmpty() ? error : first;

@@ -155,7 +155,8 @@ public final class RowTable implements EntityTable, StoredRows {
     /** A table in the heap with these rows, which are in ascending order. */
     public RowTable holding(List<KeyTree.Node<byte[]>> rows, long bytes) {
         Context heap = new Context(context.codec(), context.copiesInitial(), null);
-        return new RowTable(heap, KeyTree.ofSorted(rows), rows.size(), bytes, Footprint.NONE, 0);
+        long entities = rows.stream().filter(row -> Row.isEntity(row.key())).count();
+        return new RowTable(heap, KeyTree.ofSorted(rows), entities, bytes, Footprint.NONE, 0);
     }
 
     /** A table without changes, over rows on disk. */
@@ -167,7 +168,10 @@ public final class RowTable implements EntityTable, StoredRows {
     /** Turns the rows that folds have added to an empty table in the heap into changes of an empty table on disk. */
     public RowTable movedTo(Backing empty) {
         Context disk = new Context(context.codec(), context.copiesInitial(), empty);
-        long bytes = rowBytes + size * CHANGE_OVERHEAD_BYTES;
+        long bytes = rowBytes;
+        for (var nodes = tree.from(FIRST_KEY); nodes.hasNext(); nodes.next()) {
+            bytes += CHANGE_OVERHEAD_BYTES;
+        }
         return new RowTable(disk, tree, size, rowBytes, new Footprint(bytes, bytes, 0), index);
     }
 
@@ -250,6 +254,16 @@ public final class RowTable implements EntityTable, StoredRows {
         };
     }
 
+    /** Returns the value of any row, or {@link Row#DELETED}. */
+    public byte[] valueOf(byte[] key) {
+        KeyTree.Node<byte[]> change = tree.find(key);
+        byte[] value = change != null ? Objects.requireNonNull(change.value()) : stored(key);
+        if (value.length > DECODED_BYTES_MAX) {
+            used(value);
+        }
+        return value;
+    }
+
     private void used(byte[] value) {
         Backing backing = context.backing();
         if (backing != null) {
@@ -257,7 +271,7 @@ public final class RowTable implements EntityTable, StoredRows {
         }
     }
 
-    /** Makes a write that a dry run has made to an equal table, at the same log index. */
+    /** Makes a write that is encoded already, such as one that a dry run has made to an equal table. */
     public RowTable repeat(Edit edit, long at) {
         return changed(edit, tree.find(edit.key()), at).trimmed();
     }
@@ -307,7 +321,7 @@ public final class RowTable implements EntityTable, StoredRows {
         }
         // After a fold that was not reused, an equal entity may have other bytes here than in the dry run.
         int before = replaced == null ? edit.lengthBefore() : Objects.requireNonNull(replaced.value()).length;
-        long rows = size + Integer.signum(after.length) - Integer.signum(before);
+        long rows = Row.isEntity(key) ? size + Integer.signum(after.length) - Integer.signum(before) : size;
         long bytes = rowBytes + Row.size(key, after) - Row.size(key, before);
         if (context.backing() == null) {
             KeyTree<byte[]> next = after.length == 0 ? tree.without(key) : tree.with(key, after, at);
@@ -375,12 +389,17 @@ public final class RowTable implements EntityTable, StoredRows {
 
     /** Begins a scan of a replica's current table, without blocking. */
     public EntityScan newScan() {
-        Backing backing = context.backing();
-        RowCursor stored = backing == null ? RowCursor.EMPTY : backing.unwatchedCursor();
-        return new EntityScan(new RowCodec(context.codec()), new MergedCursor(tree.from(FIRST_KEY), stored));
+        return new EntityScan(new RowCodec(context.codec()), unwatchedCursor(FIRST_KEY));
     }
 
-    private RowCursor cursor(byte[] from) {
+    /** See {@link Backing#unwatchedCursor}. */
+    public RowCursor unwatchedCursor(byte[] from) {
+        Backing backing = context.backing();
+        RowCursor stored = backing == null ? RowCursor.EMPTY : backing.unwatchedCursor(from);
+        return new MergedCursor(tree.from(from), stored);
+    }
+
+    public RowCursor cursor(byte[] from) {
         Backing backing = context.backing();
         if (backing == null) {
             return new MergedCursor(tree.from(from), RowCursor.EMPTY);
@@ -408,7 +427,7 @@ public final class RowTable implements EntityTable, StoredRows {
     @Override
     public void scanRows(String from, RowVisitor visitor) {
         try (RowCursor rows = cursor(from.getBytes(UTF_8))) {
-            for (Row row = rows.next(); row != null; row = rows.next()) {
+            for (Row row = rows.next(); row != null && Row.isEntity(row.key()); row = rows.next()) {
                 String key = new String(row.key(), UTF_8);
                 byte[] value = row.value();
                 used(value);

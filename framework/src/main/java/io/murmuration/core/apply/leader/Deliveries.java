@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.leader;
 
+import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.leader.LeaderPort.Attempt;
 import io.murmuration.core.apply.tables.EffectBacklog;
@@ -17,21 +18,26 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the first effect of each key while this node leads. The next one starts only when the completion of its
  * predecessor has been applied, so no later leader goes back to an earlier effect. Not replicated, and not thread-safe.
  *
- * <p>Bounded by the backlog's keys. Retries use at most half of the concurrency, so that effects that hang cannot
- * starve new ones. {@link Relayed} effects use none of it: {@link Receivers} schedules them.
+ * <p>Bounded by the backlog's keys, and on disk by a {@link DeliveryWindow}. Retries use at most half of the
+ * concurrency, so that effects that hang cannot starve new ones. {@link Relayed} effects use none of it:
+ * {@link Receivers} schedules them.
  */
 final class Deliveries {
     /** One attempt in this many does not say how full the backlog is, which a receiver below level 4 refuses. */
     private static final int PLAIN_ATTEMPT_EVERY = 4;
 
+    private final AppliedState<?> state;
+    private final DeliveryWindow window;
     private final DeliveryLimits limits;
     private final MachineOptions.Backlog backlogLimit;
     private final LeaderPort port;
@@ -53,19 +59,21 @@ final class Deliveries {
     /** The heads whose last attempt failed, in the order of their first failure. */
     private final Set<Head> failing = new LinkedHashSet<>();
 
-    private @Nullable EffectBacklog backlog;
     private int runningRetries;
     private long attempts;
     private long failures;
 
-    /** The first effect of a key. */
+    /** The first effect of a key. Only a running attempt holds its value. */
     private static final class Head {
-        final ManagedState.Effect effect;
+        final UUID id;
+        final String type;
 
         /** The name of its key. */
         final String queue;
         /** Null unless the effect is relayed. */
         final @Nullable String receiver;
+
+        ManagedState.@Nullable Effect effect;
 
         long attempt;
         int attempts;
@@ -74,29 +82,33 @@ final class Deliveries {
 
         long fill;
         String error = "";
+        boolean hasFailed;
         boolean performed;
         boolean succeeded;
 
         Head(ManagedState.Effect effect, String queue, @Nullable String receiver) {
             this.queue = queue;
             this.receiver = receiver;
-            this.effect = effect;
+            this.id = effect.id();
+            this.type = effect.value().manifest();
         }
 
-        String type() {
-            return effect.value().manifest();
+        String destination() {
+            return receiver == null ? type : receiver;
         }
 
         Attempt attempt() {
-            return new Attempt(attempt, effect, attempts, fill, error, performed);
+            return new Attempt(attempt, Objects.requireNonNull(effect), attempts, fill, error, performed);
         }
 
         ManagedView.Failing failing() {
-            return new ManagedView.Failing(queue, effect.value().manifest(), effect.id(), attempts, error);
+            return new ManagedView.Failing(queue, type, id, attempts, error);
         }
     }
 
-    Deliveries(Blueprint<?> blueprint, DeliveryLimits limits, LeaderPort port) {
+    Deliveries(Blueprint<?> blueprint, AppliedState<?> state, DeliveryLimits limits, LeaderPort port) {
+        this.state = state;
+        this.window = new DeliveryWindow(state);
         boolean relays = blueprint.machine().commands().stream().anyMatch(Relayed.class::isAssignableFrom);
         this.codec = relays ? blueprint.codec() : null;
         this.receivers = new Receivers<>(limits);
@@ -105,17 +117,18 @@ final class Deliveries {
         this.port = port;
     }
 
-    void begin(EffectBacklog effects) {
-        backlog = effects;
-        effects.listen(key -> firstChanged(key, effects.first(key)));
+    void begin(long now) {
+        backlog().listen(key -> firstChanged(key, backlog().first(key)));
+        window.begin(now, this::found);
+    }
+
+    private EffectBacklog backlog() {
+        return state.managed().effects;
     }
 
     /** Abandons all attempts. The next leader repeats them. */
     void end() {
-        if (backlog != null) {
-            backlog.listen(null);
-            backlog = null;
-        }
+        backlog().listen(null);
         running.values().forEach(head -> port.abandon(head.attempt()));
         running.clear();
         heads.clear();
@@ -129,7 +142,7 @@ final class Deliveries {
 
     private void firstChanged(String queue, ManagedState.@Nullable Effect first) {
         Head former = heads.get(queue);
-        if (former != null && first != null && former.effect.id().equals(first.id())) {
+        if (former != null && first != null && former.id.equals(first.id())) {
             // An operator asks for a retry.
             if (!former.succeeded && !running.containsKey(former.attempt)) {
                 withdraw(former);
@@ -137,15 +150,45 @@ final class Deliveries {
             }
             return;
         }
-        failing.remove(heads.remove(queue));
+        if (former != null) {
+            forget(former);
+        }
         if (former != null && !former.succeeded) {
             withdraw(former);
         }
         if (first != null) {
-            Head head = new Head(first, queue, receiverOf(first));
+            track(queue, first, false);
+        }
+    }
+
+    private void found(String queue) {
+        if (!heads.containsKey(queue)) {
+            track(queue, Objects.requireNonNull(backlog().first(queue)), true);
+        }
+    }
+
+    private void track(String queue, ManagedState.Effect first, boolean scanned) {
+        Head head = new Head(first, queue, receiverOf(first));
+        if (window.admits(head.destination(), scanned)) {
             heads.put(queue, head);
             enqueue(head);
         }
+    }
+
+    private void forget(Head head) {
+        failing.remove(heads.remove(head.queue));
+        window.release(head.destination(), head.hasFailed);
+    }
+
+    /** Returns false if too many are failing. The head is then forgotten, as it is when the leader changes. */
+    private boolean keepsFailing(Head head) {
+        head.hasFailed = head.hasFailed || window.admitsFailure(head.destination());
+        if (head.hasFailed) {
+            failing.add(head);
+        } else {
+            forget(head);
+        }
+        return head.hasFailed;
     }
 
     private void enqueue(Head head) {
@@ -158,8 +201,9 @@ final class Deliveries {
 
     /** Ends a head's attempt or its wait. Takes linear time, but only an operator causes it. */
     private void withdraw(Head head) {
-        if (finish(head.attempt) != null) {
+        if (running.containsKey(head.attempt)) {
             port.abandon(head.attempt());
+            finish(head.attempt);
             if (head.receiver != null) {
                 receivers.answered(head.receiver);
             }
@@ -187,7 +231,7 @@ final class Deliveries {
         int timedOut = 0;
         for (Head head = oldestRunning(); head != null && Deadline.due(head.deadline, now); head = oldestRunning()) {
             timedOut += head.receiver == null ? 1 : 0;
-            ArrayDeque<Head> waiting = withoutSlot.get(head.type());
+            ArrayDeque<Head> waiting = withoutSlot.get(head.type);
             if (waiting != null && !waiting.isEmpty()) {
                 waiting.addFirst(waiting.removeLast()); // The newest goes first, as below.
             }
@@ -195,6 +239,7 @@ final class Deliveries {
             String error = "its handler did not complete within " + limits.timeoutNanos() / 1_000_000 + " ms";
             failed(head.attempt, error, head.receiver == null ? null : new Relayed.Unavailable(error, false), now);
         }
+        window.scan(now, this::found);
         for (Head head = receivers.next(now); head != null; head = receivers.next(now)) {
             start(head, now);
         }
@@ -210,10 +255,10 @@ final class Deliveries {
     }
 
     private void startOrWait(Head head, long now) {
-        if (!withoutSlot.containsKey(head.type()) && port.reserveHandler(head.type())) {
+        if (!withoutSlot.containsKey(head.type) && port.reserveHandler(head.type)) {
             start(head, now);
         } else {
-            withoutSlot.computeIfAbsent(head.type(), type -> new ArrayDeque<>()).add(head);
+            withoutSlot.computeIfAbsent(head.type, type -> new ArrayDeque<>()).add(head);
         }
     }
 
@@ -222,7 +267,7 @@ final class Deliveries {
             if (waiting.element().attempts > 0 && !hasRoomForRetry()) {
                 waiting.element().deadline = now;
                 retries.add(waiting.remove());
-            } else if (port.reserveHandler(waiting.element().type())) {
+            } else if (port.reserveHandler(waiting.element().type)) {
                 start(waiting.remove(), now);
             } else {
                 return;
@@ -234,7 +279,7 @@ final class Deliveries {
         Head oldest = oldestRunning();
         return Deadline.earlier(
                 Deadline.earlier(oldest == null ? Deadline.NEVER : oldest.deadline, receivers.wakeAt()),
-                mayRetry() ? retries.element().deadline : Deadline.NEVER);
+                Deadline.earlier(mayRetry() ? retries.element().deadline : Deadline.NEVER, window.wakeAt()));
     }
 
     private boolean hasRoom() {
@@ -254,13 +299,14 @@ final class Deliveries {
     }
 
     private void start(Head head, long now) {
+        head.effect = backlog().first(head.queue);
         runningRetries += head.attempts > 0 && head.receiver == null ? 1 : 0;
         head.attempts = Math.min(head.attempts, Integer.MAX_VALUE - 1) + 1;
         head.attempt = ++attempts;
         head.deadline = Deadline.after(now, limits.timeoutNanos());
-        long fill = head.receiver == null || backlog == null || head.attempts % PLAIN_ATTEMPT_EVERY == 1
+        long fill = head.receiver == null || head.attempts % PLAIN_ATTEMPT_EVERY == 1
                 ? 0
-                : backlog.fill(head.queue, backlogLimit);
+                : backlog().fill(head.queue, backlogLimit);
         head.fill = fill > EffectBacklog.FULL ? fill : 0;
         running.put(head.attempt, head);
         port.deliver(head.attempt());
@@ -277,7 +323,7 @@ final class Deliveries {
         }
         head.succeeded = true;
         failing.remove(head);
-        return new Payload.EffectCompleted(head.queue, head.effect.id(), result);
+        return new Payload.EffectCompleted(head.queue, head.id, result);
     }
 
     void failed(long attempt, String error, @Nullable Throwable cause, long now) {
@@ -296,7 +342,7 @@ final class Deliveries {
     /** The dry run has refused the result of a successful attempt, so its completion is not logged. */
     void resultRefused(Payload.EffectCompleted completed, String why, long now) {
         Head head = heads.get(completed.key());
-        if (head != null && head.succeeded && head.effect.id().equals(completed.id())) {
+        if (head != null && head.succeeded && head.id.equals(completed.id())) {
             head.succeeded = false;
             head.performed = true;
             retryLater(head, why, null, now);
@@ -306,25 +352,30 @@ final class Deliveries {
     private void retryLater(Head head, String error, @Nullable Throwable cause, long now) {
         failures++;
         head.error = ReplyLimits.truncated(error);
-        head.deadline = Deadline.after(
-                now, limits.backoffNanos(head.attempts, head.effect.id().hashCode()));
-        failing.add(head);
-        if (head.receiver == null) {
+        head.deadline = Deadline.after(now, limits.backoffNanos(head.attempts, head.id.hashCode()));
+        if (head.receiver != null) {
+            receivers.answered(head.receiver);
+        }
+        if (!keepsFailing(head)) {
+            window.leftOutUntil(Deadline.after(now, limits.backoffMaxNanos()));
+        } else if (head.receiver == null) {
             retries.add(head);
         } else {
-            receivers.answered(head.receiver);
             receivers.addAt(head.deadline, head.receiver, head);
         }
         port.report(
-                "an effect will be retried (" + head.error + ") type="
-                        + head.effect.value().manifest() + " id=" + head.effect.id() + " attempt=" + head.attempts,
+                "an effect will be retried (" + head.error + ") type=" + head.type + " id=" + head.id + " attempt="
+                        + head.attempts,
                 cause);
     }
 
     private void unavailable(Head head, String receiver, Relayed.Unavailable why, long now) {
         head.error = ReplyLimits.truncated(String.valueOf(why.getMessage()));
-        failing.add(head);
         receivers.unavailable(receiver, head, now);
+        if (!keepsFailing(head)) {
+            receivers.remove(receiver, head);
+            window.leftOut(receiver);
+        }
         if (!why.isPlanned()) {
             failures++;
             if (receivers.mayReport(receiver, now)) {
@@ -336,7 +387,7 @@ final class Deliveries {
     /** Shows an effect as failing while Log refuses its completion. */
     void notLogged(Payload.EffectCompleted completed, String why) {
         Head head = heads.get(completed.key());
-        if (head != null && head.effect.id().equals(completed.id())) {
+        if (head != null && head.id.equals(completed.id())) {
             head.error = "its completion cannot be logged, because " + why;
             failing.add(head);
         }
@@ -344,6 +395,9 @@ final class Deliveries {
 
     private @Nullable Head finish(long attempt) {
         Head head = running.remove(attempt);
+        if (head != null) {
+            head.effect = null;
+        }
         if (head != null && head.attempts > 1 && head.receiver == null) {
             runningRetries--;
         }

@@ -29,6 +29,7 @@ public final class DryRunCopy {
                     blueprint.forDryRuns(), image.members(), blueprint.machine().initial());
             copy.restore(image);
             copy.enforceBacklog();
+            copy.neverMoveToRows();
             copy.limitSent(sent);
             return copy;
         });

@@ -5,6 +5,7 @@ import io.murmuration.core.apply.BacklogFull;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.KeysFull;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.SentCommands;
 import io.murmuration.core.apply.SentTooLarge;
@@ -48,6 +49,9 @@ final class DryRuns {
     private @Nullable DryRun request;
     private @Nullable DryRunCopy copy;
     private boolean copying;
+
+    /** False if the last decision was made before the entry's fold, which leaves the copy intact. */
+    private boolean mayHaveFolded;
 
     /** A copy whose application state an aborted fold may have modified. The rest of it is intact. */
     private @Nullable AppliedState<?> tainted;
@@ -109,10 +113,23 @@ final class DryRuns {
         }
     }
 
-    /** Answers the request if possible. A new copy needs the whole log to be applied. */
-    void step() {
+    /** The state after the last dry run, or else the applied one. */
+    AppliedState<?> latest() {
+        return copy == null || copy.state == null ? committed : copy.state;
+    }
+
+    /**
+     * Answers the request if possible. A new copy needs the whole log to be applied.
+     *
+     * @param keyBytesMax the size at which new idempotency keys are refused, or 0
+     */
+    void step(long keyBytesMax) {
+        if (latest().managed().areRows() != committed.managed().areRows()) {
+            dropCopy();
+        }
         if (copy != null && copy.state != null) {
             copy.state.trimTable();
+            copy.state.refuseKeysBeyond(keyBytesMax);
         }
         answer();
         TableMemory.of(committed.state())
@@ -155,7 +172,9 @@ final class DryRuns {
     private Supplier<DryRunCopy> job() {
         AppliedState<?> rest = tainted;
         tainted = null;
-        if (rest != null && rest.applied().equals(committed.applied())) {
+        if (rest != null
+                && rest.applied().equals(committed.applied())
+                && !committed.managed().areRows()) {
             Object original = committed.state();
             return () -> DryRunCopy.completing(original, blueprint.codec(), () -> rest);
         }
@@ -178,7 +197,7 @@ final class DryRuns {
                 replaced.put(entry.index(), decision);
                 state.fold(new Entry(entry.id(), entry.timeMillis(), decision), null);
                 // The aborted fold may have modified the copy. An empty state can also have become mutable since.
-                if (mutable || !blueprint.codec().looksImmutable(state.state())) {
+                if (mayHaveFolded && (mutable || !blueprint.codec().looksImmutable(state.state()))) {
                     dropCopy();
                     tainted = state;
                 }
@@ -190,6 +209,7 @@ final class DryRuns {
     /** Returns what to log in place of the entry, or null if it is logged as it is. */
     private @Nullable Payload decide(Entry entry, AppliedState<?> state) {
         Payload payload = entry.payload();
+        mayHaveFolded = true;
         try {
             state.fold(entry, null);
             return null;
@@ -207,6 +227,9 @@ final class DryRuns {
                     Cause.BACKLOG_FULL,
                     "The command was not applied, because it emits an effect and " + full.getMessage()
                             + " Retry later. Replica.explain() on the leader names an effect that is failing.");
+        } catch (KeysFull full) {
+            mayHaveFolded = false;
+            return aborted(payload, Cause.BACKLOG_FULL, String.valueOf(full.getMessage()));
         } catch (SentTooLarge large) {
             return refused(payload, large);
         } catch (FoldFailed failure) {

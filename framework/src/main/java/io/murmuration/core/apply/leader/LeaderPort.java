@@ -1,6 +1,7 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import java.util.List;
@@ -38,6 +39,9 @@ public interface LeaderPort {
 
     /** Sends the result of a dry run to Log. */
     void dryRunEnded(DryRun.Result result);
+
+    /** Sends a message to the Machines of the other members, if there are any. */
+    default void tellMembers(MachineRpc message) {}
 
     /** Logs a problem for the operator. Repeated reports may be dropped. */
     void report(String sentence, @Nullable Throwable cause);

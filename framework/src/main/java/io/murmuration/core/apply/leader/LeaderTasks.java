@@ -10,6 +10,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ public final class LeaderTasks {
     private final Machine<?> machine;
     private final AppliedState<?> state;
     private final MachineOptions options;
-    private final ManagedState.Retention retention;
+    private final KeyRetention retention;
     private final LeaderPort port;
     private final WithheldEntities withheld = new WithheldEntities();
     private final DryRuns dryRuns;
@@ -53,16 +54,20 @@ public final class LeaderTasks {
     private @Nullable TickSchedule ticks;
 
     private @Nullable ResumeSchedule resumes;
+    private ManagedState.@Nullable Retention requestedRetention;
+    private ManagedView view = ManagedView.EMPTY;
+
+    /** It stops the replica at its next step, and not while that reports its status. */
+    private @Nullable TableFailed viewFailure;
 
     /** Creates the tasks of a Machine, which must be used on the same thread. */
     public LeaderTasks(Machine<?> machine, DeliveryLimits limits, LeaderPort port) {
         this.machine = machine;
         this.state = machine.appliedState();
         this.options = machine.blueprint().machine().options();
-        this.retention = new ManagedState.Retention(
-                options.retention().time().toMillis(), options.retention().bytes());
+        this.retention = new KeyRetention(machine.blueprint(), state, port);
         this.port = port;
-        this.deliveries = new Deliveries(machine.blueprint(), limits, port);
+        this.deliveries = new Deliveries(machine.blueprint(), state, limits, port);
         this.dryRuns = new DryRuns(
                 machine.blueprint(),
                 state,
@@ -80,7 +85,7 @@ public final class LeaderTasks {
                 || options.needsDryRun()
                 || tables.timers.count() > 0
                 || tables.effects.count() > 0
-                || !retention.equals(tables.keys.retention());
+                || !retention.wanted().equals(tables.keys.retention());
     }
 
     /** Log reports the term that this node leads, or 0. */
@@ -98,6 +103,7 @@ public final class LeaderTasks {
     public void stop() {
         deliveries.end();
         ticks = null;
+        requestedRetention = null;
         if (resumes != null) {
             resumes.end();
             resumes = null;
@@ -112,6 +118,11 @@ public final class LeaderTasks {
         if (state.members().contains(from)) {
             withheld.reported(from.node(), keys, now);
         }
+    }
+
+    /** Another node reports its disk space for idempotency keys. */
+    public void keySpace(Peer from, long bytes) {
+        retention.reported(from, bytes);
     }
 
     /** Log requests a dry run. */
@@ -158,6 +169,9 @@ public final class LeaderTasks {
      * @param millis the wall clock, from which Log takes its timestamps
      */
     public void step(long now, long millis) {
+        if (viewFailure != null) {
+            throw viewFailure;
+        }
         if (!followsLeadership) {
             followsLeadership = true;
             port.followLeadership();
@@ -167,7 +181,8 @@ public final class LeaderTasks {
         }
         steppedAt = now;
         withheld.expire(now);
-        dryRuns.step();
+        retention.step(now);
+        dryRuns.step(options.refusesKeys() ? retention.wanted().bytes() : 0);
         if (dryRuns.isCopying()) {
             machine.pauseForCopy(true);
         }
@@ -177,18 +192,32 @@ public final class LeaderTasks {
                 && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
             ticks = new TickSchedule(state);
             resumes = new ResumeSchedule(state, options.backlog());
-            deliveries.begin(state.managed().effects);
-            if (!retention.equals(state.managed().keys.retention())) {
-                unsent.add(new Payload.RetentionSet(retention));
-            }
+            deliveries.begin(now);
         }
         if (ticks != null && resumes != null) {
+            logRetention();
             unsent.addAll(resumes.step());
             unsent.addAll(Collections.nCopies(ticks.step(now, millis), TICK));
             deliveries.step(now);
             send(now);
         }
         observer.step(ticks != null, dryRuns.isCopying(), deliveries.view(), now);
+    }
+
+    /** Requests one change at a time. A machine that refuses keys gets a lower limit only once its keys fit. */
+    private void logRetention() {
+        ManagedState.Retention logged = state.managed().keys.retention();
+        if (requestedRetention != null && !requestedRetention.equals(logged)) {
+            return;
+        }
+        ManagedState.Retention wanted = retention.wanted();
+        if (options.refusesKeys() && !dryRuns.latest().managed().keys.hasRoom(0, wanted.bytes())) {
+            wanted = new ManagedState.Retention(wanted.millis(), logged.bytes());
+        }
+        requestedRetention = wanted.equals(logged) ? null : wanted;
+        if (requestedRetention != null) {
+            unsent.add(new Payload.RetentionSet(wanted));
+        }
     }
 
     private void send(long now) {
@@ -212,7 +241,12 @@ public final class LeaderTasks {
 
     /** {@return a view at the given monotonic and wall-clock time} */
     public ManagedView view(long now, long millis) {
-        return observer.view(deliveries.view(), now, millis);
+        try {
+            view = observer.view(deliveries.view(), retention.wanted().bytes(), now, millis);
+        } catch (TableFailed failure) {
+            viewFailure = failure;
+        }
+        return view;
     }
 
     /** The job of {@link UnreadableValues#check} has ended. Returns what it has found that is still stored. */
@@ -228,7 +262,7 @@ public final class LeaderTasks {
     /** {@return an entry that would fire a parked timer now, or null; for a Machine that never leads} */
     public Payload.@Nullable Resume resumable() {
         ManagedTables tables = state.managed();
-        return tables.timers.queues().stream()
+        return tables.timers.queuesAfter("").stream()
                 .filter(queue -> tables.effects.whyFull(queue, options.backlog()) == null)
                 .findFirst()
                 .map(Payload.Resume::new)

@@ -3,7 +3,9 @@ package io.murmuration.core.apply.leader;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.tables.EffectBacklog;
+import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
 import org.jspecify.annotations.Nullable;
 
@@ -90,17 +92,19 @@ final class ManagedObserver {
             return UnreadableValues.Counts.NONE;
         }
         unreadable = result;
-        return result.in(state.managed());
+        return result.in(state);
     }
 
-    ManagedView view(ManagedView.Delivering delivering, long now, long wallClock) {
+    ManagedView view(ManagedView.Delivering delivering, long wantedKeyBytes, long now, long wallClock) {
         long millis = Math.floorDiv(now, NANOS_PER_MILLI);
         long elapsed = state.time().at(wallClock).elapsedMillis();
         ManagedTables tables = state.managed();
         ManagedState.Timer timer = tables.timers.first();
         ManagedState.Effect effect = tables.effects.oldest();
         ManagedState.Key key = tables.keys.oldest();
+        long keyMillis = key == null ? 0 : state.time().elapsedMillis() - key.elapsedMillis();
         oldest = effect;
+        oldestQueue = effect == null ? "" : ManagedState.nameOf(effect.key());
         long termMillis = term == 0 ? 0 : Math.max(0, millis - termSince);
         long unmoved = effect == null ? 0 : Math.min(termMillis, millis - oldestSince);
         return new ManagedView(
@@ -116,7 +120,7 @@ final class ManagedObserver {
                 delivering,
                 tables.keys.count(),
                 tables.keys.bytes(),
-                key == null ? 0 : state.time().elapsedMillis() - key.elapsedMillis(),
+                Math.min(keyMillis, tables.keys.retention().millis()),
                 state.exceptions(),
                 !options.effects().isEmpty(),
                 options.rejectsOnException(),
@@ -128,8 +132,19 @@ final class ManagedObserver {
                         tables.effects.whyAnyFull(options.backlog())),
                 new ManagedView.Blocked(
                         tables.timers.parkedCount(),
-                        tables.timers.setAside().size(),
-                        tables.timers.setAside().stream().findFirst().orElse(null),
-                        unreadable.in(tables)));
+                        tables.timers.setAsideCount(),
+                        tables.timers.firstSetAside(),
+                        unreadable.in(state)),
+                keyLimit(keyMillis, wantedKeyBytes));
+    }
+
+    /** The room of a key that has expired is free, even if its rows are not deleted yet. */
+    private ManagedView.KeyLimit keyLimit(long oldestMillis, long wantedBytes) {
+        IdempotencyKeys keys = state.managed().keys;
+        long bytesMax = options.refusesKeys() ? wantedBytes : Long.MAX_VALUE;
+        boolean reached = oldestMillis <= keys.retention().millis()
+                && !keys.hasRoom(IdempotencyKeys.KEY_OVERHEAD + Keys.LENGTH_MAX, bytesMax);
+        return new ManagedView.KeyLimit(
+                keys.retention(), reached, options.refusesKeys(), options.entities() && !options.limitsKeyBytes());
     }
 }

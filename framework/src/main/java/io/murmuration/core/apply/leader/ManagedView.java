@@ -39,7 +39,8 @@ public record ManagedView(
         boolean emits,
         boolean rejectsOnException,
         Waits waits,
-        Blocked blocked) {
+        Blocked blocked,
+        KeyLimit keyLimit) {
 
     /** The view of a Machine that has applied nothing. */
     public static final ManagedView EMPTY = new ManagedView(
@@ -60,7 +61,27 @@ public record ManagedView(
             false,
             false,
             Waits.NONE,
-            Blocked.NONE);
+            Blocked.NONE,
+            KeyLimit.NONE);
+
+    /**
+     * The limit of idempotency keys.
+     *
+     * @param reached whether a new key may drop another early, or be refused
+     * @param refuses whether the machine refuses it
+     * @param followsDisk whether disk space on all members raises the limit
+     */
+    public record KeyLimit(ManagedState.Retention retention, boolean reached, boolean refuses, boolean followsDisk) {
+        /** The limit of a Machine that has applied nothing. */
+        public static final KeyLimit NONE = new KeyLimit(ManagedState.Retention.INITIAL, false, false, false);
+    }
+
+    /** {@return for how long a retry is recognized} */
+    public long keyRetentionMillis() {
+        return keyLimit.reached() && !keyLimit.refuses()
+                ? oldestKeyMillis
+                : keyLimit.retention().millis();
+    }
 
     /**
      * Pending work that cannot proceed.

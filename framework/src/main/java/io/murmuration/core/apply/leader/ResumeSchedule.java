@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the leader appends the entries that fire parked timers: only while their effect key has room, so waiting
@@ -19,13 +20,19 @@ import java.util.Set;
  */
 final class ResumeSchedule {
     private static final int WAVE_MAX = 4_096;
+    private static final int QUEUES_MAX = 512;
 
     private final AppliedState<?> state;
     private final ManagedTables tables;
     private final MachineOptions.Backlog limit;
 
-    /** Includes every effect key that has parked timers and is below its own limit. */
-    private final Set<String> queues;
+    /** Unless a scan is pending, includes every effect key that has parked timers and is below its own limit. */
+    private final Set<String> queues = new LinkedHashSet<>();
+
+    /** The last key that the scan of all has found, or null if none runs. */
+    private @Nullable String scanned = "";
+
+    private boolean scansAgain;
 
     private int waveMax = 1;
     private int wave;
@@ -37,8 +44,28 @@ final class ResumeSchedule {
         this.state = state;
         this.tables = state.managed();
         this.limit = limit;
-        this.queues = new LinkedHashSet<>(tables.timers.queues());
-        tables.mayResume = queues::add;
+        tables.mayResume = this::add;
+    }
+
+    /** Rows can hold more keys than the heap, so a scan finds the others later. */
+    private void add(String queue) {
+        if (queues.size() < QUEUES_MAX / 2 || !tables.areRows()) {
+            queues.add(queue);
+        } else {
+            scansAgain |= !queues.contains(queue);
+        }
+    }
+
+    private void scan() {
+        while ((scanned != null || scansAgain) && (queues.size() < QUEUES_MAX || !tables.areRows())) {
+            if (scanned == null) {
+                scanned = "";
+                scansAgain = false;
+            }
+            List<String> page = tables.timers.queuesAfter(scanned);
+            page.stream().filter(name -> tables.effects.roomOf(name, limit) > 0).forEach(queues::add);
+            scanned = page.isEmpty() ? null : page.get(page.size() - 1);
+        }
     }
 
     void end() {
@@ -55,6 +82,15 @@ final class ResumeSchedule {
             waveMax = Math.max(1, Math.min(used == wave ? 2 * used : used, WAVE_MAX));
             wave = 0;
         }
+        List<Payload> entries;
+        do {
+            scan();
+            entries = nextWave();
+        } while (entries.isEmpty() && queues.isEmpty() && (scanned != null || scansAgain));
+        return entries;
+    }
+
+    private List<Payload> nextWave() {
         if (queues.isEmpty()) {
             return List.of();
         }
@@ -66,7 +102,7 @@ final class ResumeSchedule {
             int ready = Math.min(tables.effects.roomOf(queue, limit), tables.timers.countIn(queue));
             if (ready > 0) {
                 entries.addAll(Collections.nCopies(Math.min(ready, room - entries.size()), new Payload.Resume(queue)));
-                queues.add(queue);
+                add(queue);
             }
         }
         wave = entries.size();

@@ -14,7 +14,7 @@ public final class TickSchedule {
     /** Half of the longest step, which leaves time for a commit or an election. */
     public static final long IDLE_MILLIS = LogTime.STEP_MILLIS_MAX / 2;
 
-    /** The most ticks that are requested but not applied. */
+    /** The most ticks that are requested but not applied. Timers that are rows may be counted in smaller waves. */
     static final int OUTSTANDING_MAX = 4_096;
 
     private final AppliedState<?> state;

@@ -1,19 +1,26 @@
 package io.murmuration.core.apply.leader;
 
+import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.rows.RowFormat;
+import io.murmuration.core.apply.rows.ValueRows;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.RowCounters;
+import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.StateMachine;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -32,6 +39,9 @@ public final class UnreadableValues {
     private final List<ManagedState.Timer> timers = new ArrayList<>(0);
     private final List<ManagedState.Effect> effects = new ArrayList<>(0);
     private final List<ManagedState.Key> keys = new ArrayList<>(0);
+    private final UnreadableRows timerRows = new UnreadableRows();
+    private final UnreadableRows effectRows = new UnreadableRows();
+    private final UnreadableRows keyRows = new UnreadableRows();
     private String example = "";
 
     /**
@@ -66,15 +76,44 @@ public final class UnreadableValues {
 
     /** Returns a job that checks the Machine's values and may run on any thread, or null if there are none. */
     public static @Nullable Supplier<UnreadableValues> check(Machine<?> core, BooleanSupplier cancelled) {
-        ManagedState state = core.managed();
-        if (state.timers().isEmpty()
-                && state.effects().isEmpty()
-                && state.keys().isEmpty()) {
+        ManagedTables tables = core.appliedState().managed();
+        if (tables.isEmpty()) {
             return null;
         }
+        ManagedState state = tables.copy();
         UnreadableValues found = new UnreadableValues(core.applied().index());
         Blueprint<?> blueprint = core.blueprint();
-        return () -> found.search(state, blueprint.machine(), blueprint.codec(), cancelled);
+        RowCounters counters = state.rows();
+        if (counters == null) {
+            return () -> found.search(state, blueprint.machine(), blueprint.codec(), cancelled);
+        }
+        ValueRows rows =
+                new ValueRows(Objects.requireNonNull(core.appliedState().table()), counters);
+        return () -> {
+            rows.forEach(row -> found.checkRow(row, blueprint.machine(), blueprint.codec()), cancelled);
+            return found;
+        };
+    }
+
+    private void checkRow(Row row, StateMachine<?> machine, Codec codec) {
+        Record content = RowFormat.contentOf(row);
+        if (content instanceof ManagedState.Timer timer) {
+            if (!(timer.hold() instanceof ManagedState.SetAside)
+                    && noted(timer.command(), whyNot(timer, machine, codec))) {
+                timerRows.add(row);
+            }
+        } else if (content instanceof ManagedState.Effect effect) {
+            if (noted(effect.value(), whyNot(effect, machine, codec))) {
+                effectRows.add(row);
+            }
+        } else if (content instanceof ManagedState.Key key && notedReply(key, codec)) {
+            keyRows.add(row);
+        }
+    }
+
+    private boolean notedReply(ManagedState.Key key, Codec codec) {
+        Encoded reply = valueOf(key.reply());
+        return reply != null && noted(reply, whyNot(reply, codec, List.of(Object.class), ""));
     }
 
     private UnreadableValues search(
@@ -90,10 +129,7 @@ public final class UnreadableValues {
             }
         }
         for (ManagedState.Key key : state.keys()) {
-            Encoded reply = valueOf(key.reply());
-            if (reply != null
-                    && !cancelled.getAsBoolean()
-                    && noted(reply, whyNot(reply, codec, List.of(Object.class), ""))) {
+            if (!cancelled.getAsBoolean() && notedReply(key, codec)) {
                 keys.add(key);
             }
         }
@@ -148,7 +184,25 @@ public final class UnreadableValues {
     }
 
     /** Counts those that the tables still hold. */
-    Counts in(ManagedTables tables) {
+    Counts in(AppliedState<?> state) {
+        ManagedTables tables = state.managed();
+        RowTable table = state.table();
+        if (table == null || !tables.areRows()) {
+            return listedIn(tables);
+        }
+        if (tables.isEmpty()) {
+            List.of(timers, effects, keys).forEach(List::clear);
+        }
+        // What was listed before the values became rows counts until they have been checked again.
+        int scheduled = tables.timers.count() - tables.timers.setAsideCount();
+        return new Counts(
+                Math.min(scheduled, timers.size() + timerRows.countIn(table)),
+                Math.min(tables.effects.count(), effects.size() + effectRows.countIn(table)),
+                Math.min(tables.keys.count(), keys.size() + keyRows.countIn(table)),
+                example);
+    }
+
+    private Counts listedIn(ManagedTables tables) {
         timers.removeIf(timer -> {
             ManagedState.Timer current = tables.timers.get(timer.key());
             return current == null || !current.command().equals(timer.command());

@@ -2,13 +2,9 @@ package io.murmuration.core.apply.tables;
 
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.MachineOptions;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -18,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The undelivered effects, in one queue for each key. Its methods take the {@linkplain ManagedState#nameOf name} of a
  * key. Replicated state. Not thread-safe.
  */
-public final class EffectBacklog {
+public abstract class EffectBacklog {
     /** One key may use this fraction of the limits, so that it cannot block the others. */
     private static final int KEY_SHARE = 10;
 
@@ -34,45 +30,37 @@ public final class EffectBacklog {
     private static final int CEILING_EXTRA_EFFECTS = 1_000;
     private static final long CEILING_EXTRA_BYTES = 4L << 20;
 
-    private final Map<String, KeyQueue> byKey = new LinkedHashMap<>();
     private int count;
     private long bytes;
     private @Nullable Consumer<String> listener;
 
-    private static final class KeyQueue {
-        final ArrayDeque<ManagedState.Effect> effects = new ArrayDeque<>(2);
-        long bytes;
+    /** The effects of one key. */
+    public record QueueSize(int count, long bytes) {}
+
+    protected EffectBacklog(int count, long bytes) {
+        this.count = count;
+        this.bytes = bytes;
     }
 
-    public EffectBacklog(List<ManagedState.Effect> restored) {
-        restored.forEach(this::add);
-    }
-
-    /**
-     * Reports every key now, and later each key whose first effect changes or is to be retried. Null ends the reports.
-     */
+    /** Reports each key whose first effect changes or is to be retried. Null ends the reports. */
     public void listen(@Nullable Consumer<String> next) {
         listener = next;
-        if (next != null) {
-            byKey.keySet().forEach(next);
-        }
     }
 
-    public void add(ManagedState.Effect effect) {
-        String name = ManagedState.nameOf(effect.key());
-        KeyQueue queue = byKey.computeIfAbsent(name, key -> new KeyQueue());
-        queue.effects.add(effect);
-        count(queue, effect, 1);
-        if (listener != null && queue.effects.size() == 1) {
-            listener.accept(name);
-        }
+    public @Nullable Consumer<String> listener() {
+        return listener;
     }
+
+    public abstract void add(ManagedState.Effect effect);
+
+    /** Removes a pending effect, in constant time if it is the first of its key. */
+    public abstract void remove(String key, ManagedState.Effect effect);
 
     /** The effect of this key that is delivered next, or null if there is none. */
-    public ManagedState.@Nullable Effect first(String key) {
-        KeyQueue queue = byKey.get(key);
-        return queue == null ? null : queue.effects.peek();
-    }
+    public abstract ManagedState.@Nullable Effect first(String key);
+
+    /** The effect that has waited longest, or null if there is none. May visit every key. */
+    public abstract ManagedState.@Nullable Effect oldest();
 
     /** Finds an effect. Visits all of them. */
     public ManagedState.@Nullable Effect find(String id) {
@@ -82,26 +70,26 @@ public final class EffectBacklog {
         } catch (IllegalArgumentException malformed) {
             return null;
         }
-        return byKey.values().stream()
-                .flatMap(queue -> queue.effects.stream())
-                .filter(effect -> effect.id().equals(wanted))
-                .findFirst()
-                .orElse(null);
+        return withId(wanted);
     }
 
-    /** Removes a pending effect, in constant time if it is the first of its key. */
-    public void remove(String key, ManagedState.Effect effect) {
-        KeyQueue queue = Objects.requireNonNull(byKey.get(key));
-        boolean first = queue.effects.element().id().equals(effect.id());
-        queue.effects.remove(effect);
-        count(queue, effect, -1);
-        if (queue.effects.isEmpty()) {
-            byKey.remove(key);
-        }
-        if (first) {
-            report(key);
-        }
-    }
+    protected abstract ManagedState.@Nullable Effect withId(UUID id);
+
+    /**
+     * Returns a page of the keys that have effects, which is empty after the last.
+     *
+     * @param after the last key of the previous page, or empty
+     */
+    public abstract List<String> keysAfter(String after);
+
+    /** Returns all effects. Those of one key are adjacent and in order. */
+    public abstract List<ManagedState.Effect> copy();
+
+    /** Null if the key has no effects. */
+    protected abstract @Nullable QueueSize sizeOf(String key);
+
+    /** Includes every key that has reached its own limit. */
+    protected abstract Collection<String> possiblyFull(MachineOptions.Backlog limit);
 
     public void report(String key) {
         if (listener != null) {
@@ -109,12 +97,13 @@ public final class EffectBacklog {
         }
     }
 
-    private void count(KeyQueue queue, ManagedState.Effect effect, int sign) {
+    /** Adds an effect to the totals, or with -1 subtracts it. Returns the change in bytes. */
+    protected long account(ManagedState.Effect effect, int sign) {
         long size =
                 (long) sign * (OVERHEAD + effect.key().length() + effect.value().size());
         count += sign;
         bytes += size;
-        queue.bytes += size;
+        return size;
     }
 
     /** How many more effects the backlog admits, if they are small. */
@@ -129,12 +118,15 @@ public final class EffectBacklog {
 
     /** Like {@link #room}, for the limit of one key. */
     public int roomOf(String key, MachineOptions.Backlog limit) {
-        KeyQueue queue = byKey.get(key);
+        return roomIn(sizeOf(key), limit);
+    }
+
+    protected static int roomIn(@Nullable QueueSize queue, MachineOptions.Backlog limit) {
         int share = limit.effects() / KEY_SHARE;
         if (queue == null) {
             return Math.max(1, share);
         }
-        return queue.bytes >= limit.bytes() / KEY_SHARE ? 0 : Math.max(0, share - queue.effects.size());
+        return queue.bytes() >= limit.bytes() / KEY_SHARE ? 0 : Math.max(0, share - queue.count());
     }
 
     /** Says why this key can take no more effects, as a sentence; null if it can. */
@@ -144,13 +136,13 @@ public final class EffectBacklog {
             return String.format(
                     Locale.ROOT, "%,d effects (%,d bytes) await delivery, which is the limit.", count, bytes);
         }
-        KeyQueue queue = byKey.get(key);
-        if (queue != null && roomOf(key, limit) == 0) {
+        QueueSize queue = sizeOf(key);
+        if (queue != null && roomIn(queue, limit) == 0) {
             return String.format(
                     Locale.ROOT,
                     "%,d effects (%,d bytes) with the key \"%s\" await delivery, which is the limit for one key.",
-                    queue.effects.size(),
-                    queue.bytes,
+                    queue.count(),
+                    queue.bytes(),
                     key);
         }
         return null;
@@ -185,27 +177,22 @@ public final class EffectBacklog {
 
     /** The share of the limits that this key or the whole backlog uses, whichever is higher. */
     public long fill(String key, MachineOptions.Backlog limit) {
-        KeyQueue queue = byKey.get(key);
-        double effects = Math.max(count, queue == null ? 0 : (double) KEY_SHARE * queue.effects.size());
-        double size = Math.max((double) bytes, queue == null ? 0 : (double) KEY_SHARE * queue.bytes);
+        QueueSize queue = sizeOf(key);
+        double effects = Math.max(count, queue == null ? 0 : (double) KEY_SHARE * queue.count());
+        double size = Math.max((double) bytes, queue == null ? 0 : (double) KEY_SHARE * queue.bytes());
         return (long) (FULL * Math.max(effects / limit.effects(), size / limit.bytes()));
     }
 
-    /** Like {@link #whyFull}, for the first key that can take no more effects. Visits every key. */
+    /** Like {@link #whyFull}, for the first key that can take no more effects. May visit every key. */
     @Nullable
     public String whyAnyFull(MachineOptions.Backlog limit) {
-        return byKey.keySet().stream()
+        if (room(limit) == 0) {
+            return whyFull("", limit);
+        }
+        return possiblyFull(limit).stream()
                 .map(key -> whyFull(key, limit))
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElse(null);
-    }
-
-    /** The effect that has waited longest, or null if there is none. Visits every key. */
-    public ManagedState.@Nullable Effect oldest() {
-        return byKey.values().stream()
-                .map(queue -> queue.effects.element())
-                .min(Comparator.comparingLong(ManagedState.Effect::index))
                 .orElse(null);
     }
 
@@ -215,12 +202,5 @@ public final class EffectBacklog {
 
     public long bytes() {
         return bytes;
-    }
-
-    /** Copies the references. Restoring them gives the same order. */
-    public List<ManagedState.Effect> copy() {
-        List<ManagedState.Effect> all = new ArrayList<>(count);
-        byKey.values().forEach(queue -> all.addAll(queue.effects));
-        return all;
     }
 }

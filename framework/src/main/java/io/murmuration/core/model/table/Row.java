@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A stored entity. Its arrays are shared, and must not be modified.
+ * A stored entity, unless its key begins with {@link #NOT_AN_ENTITY}. Its arrays are shared, and must not be modified.
  *
  * @param key the entity's key in UTF-8
  * @param value u32 serializer id, u16 length of the manifest, the manifest in UTF-8, and the serializer's bytes. In a
@@ -19,12 +19,20 @@ public record Row(byte[] key, byte[] value) {
     @SuppressWarnings("MutablePublicArray") // it is empty
     public static final byte[] DELETED = {};
 
+    /** UTF-8 never has this byte, so the framework's own rows follow all entities. */
+    public static final byte NOT_AN_ENTITY = (byte) 0xFF;
+
+    /** The limit for an entity. */
     public static final int VALUE_BYTES_MAX = 16 << 20;
 
     /** The lengths that precede the key and the value in a snapshot. */
     static final int LENGTHS_BYTES = Short.BYTES + Integer.BYTES;
 
     private static final int PREFIX_BYTES = Integer.BYTES + Short.BYTES;
+
+    public static boolean isEntity(byte[] key) {
+        return key.length == 0 || key[0] != NOT_AN_ENTITY;
+    }
 
     public boolean isDeleted() {
         return value.length == 0;

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * The snapshot of a machine of entities, apart from its rows. The whole has this format:
  *
  * <pre>
- *  u8 version 8, u64 number of rows, u64 their size, u64 size of the head, u8 length of the source
+ *  u8 version 8, u64 number of entities, u64 size of all rows, u64 size of the head, u8 length of the source
  *  source, in ASCII
  *  head: a snapshot of another version, whose state has the initial entity in place of the table
  *  unless there is a source, the rows in ascending order: u16 length of the key, u32 length of the value, key, value
@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * form with rows, in which it is sent and backed up, and a node can announce that without reading the table.
  *
  * @param rows the number of entities
- * @param rowBytes their size, as {@link Row#size} counts it
+ * @param rowBytes the size of their rows and of those that follow them, as {@link Row#size} counts it
  * @param source the checkpoint or file in the group's table directory that holds the rows, or empty
  * @param head the rest of the snapshot. If it is a successor's, the rows belong to its innermost predecessor
  */

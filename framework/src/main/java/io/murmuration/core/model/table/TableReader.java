@@ -99,7 +99,7 @@ public final class TableReader {
                 expect(Field.VALUE, valueBytes);
             }
             case VALUE -> {
-                rowsLeft--;
+                rowsLeft -= Row.isEntity(key) ? 1 : 0;
                 rowBytesLeft -= Row.size(key, bytes);
                 sink.accept(new Row(key, bytes));
                 expectRow();
@@ -126,7 +126,8 @@ public final class TableReader {
     private void lengths(ByteBuffer lengths) {
         int keyBytes = lengths.getShort();
         valueBytes = lengths.getInt();
-        require(keyBytes > 0 && valueBytes > 0 && valueBytes <= Row.VALUE_BYTES_MAX, "a row has an invalid length");
+        long bytesMax = rowsLeft > 0 ? Row.VALUE_BYTES_MAX : rowBytesLeft;
+        require(keyBytes > 0 && valueBytes > 0 && valueBytes <= bytesMax, "a row has an invalid length");
         expect(Field.KEY, keyBytes);
     }
 
@@ -139,8 +140,10 @@ public final class TableReader {
     }
 
     private void expectRow() {
-        require(rowsLeft > 0 ? rowBytesLeft > 0 : rowBytesLeft == 0, "its rows have another size than it states");
-        if (rowsLeft > 0) {
+        require(
+                rowsLeft > 0 ? rowBytesLeft > 0 : rowsLeft == 0 && rowBytesLeft >= 0,
+                "its rows have another size than it states");
+        if (rowBytesLeft > 0) {
             expect(Field.LENGTHS, Row.LENGTHS_BYTES);
         } else {
             expect(Field.CHECKSUM, Integer.BYTES);

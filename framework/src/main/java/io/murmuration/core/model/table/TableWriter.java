@@ -78,7 +78,7 @@ public final class TableWriter implements AutoCloseable {
     private void refill() {
         Row row = cursor.next();
         if (row != null) {
-            rowsLeft--;
+            rowsLeft -= Row.isEntity(row.key()) ? 1 : 0;
             rowBytesLeft -= Row.size(row.key(), row.value());
         }
         if (row == null ? rowsLeft != 0 || rowBytesLeft != 0 : rowsLeft < 0 || rowBytesLeft < 0) {

@@ -142,7 +142,7 @@ public final class ManagedChecker {
     /** Requires that a running replica has the expected timers, effects and keys. */
     public void compare(SimNode node) {
         Machine<?> machine = Objects.requireNonNull(node.machine());
-        compare(node, machine.applied().index(), machine.managed());
+        compare(node, machine.applied().index(), node.managed());
     }
 
     private void compare(SimNode node, long index, ManagedState managed) {

@@ -215,6 +215,12 @@ final class ManagedLog {
             term = entry.term();
             mayTick = !model.timers().isEmpty() || model.backlog() > 0;
         }
+        require(
+                model.keysFit()
+                        || !group.releases().stream()
+                                .allMatch(each -> each.options().refusesKeys()),
+                Invariant.KEY_ONCE,
+                () -> entry.id() + " drops a key early, although the machine refuses new keys instead.");
         // A shorter retention time applies from the next entry on.
         model.expireKeys(0);
         if (fold != null) {
@@ -226,8 +232,12 @@ final class ManagedLog {
     /** A command without a fold may be a duplicate within its session, which the model does not follow. */
     private boolean propose(Entry entry, Encoded command, Reply.@Nullable Aborted aborted, @Nullable Fold fold) {
         requireRoom(fold);
-        requireCause(entry, KeyedCommand.commandOf(command), aborted);
         KeyedCommand keyed = KeyedCommand.of(command);
+        boolean mayRefuseKey = keyed != null
+                && group.releases().stream().anyMatch(each -> each.options().refusesKeys());
+        if (!(mayRefuseKey && aborted != null && aborted.cause() == Cause.BACKLOG_FULL)) {
+            requireCause(entry, KeyedCommand.commandOf(command), aborted);
+        }
         if (keyed == null) {
             return false;
         }

@@ -186,6 +186,11 @@ final class ManagedModel {
         keyBytes += KEY_BYTES + key.key().length();
     }
 
+    /** Whether the keys fit into their half of the retention's bytes. */
+    boolean keysFit() {
+        return keyBytes <= retention.bytes() / 2;
+    }
+
     /** Drops the keys that are too old, and the oldest ones beyond half of the retention's bytes. */
     void expireKeys(long elapsedMillis) {
         while (!keys.isEmpty()) {

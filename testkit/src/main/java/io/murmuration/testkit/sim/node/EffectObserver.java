@@ -44,8 +44,7 @@ final class EffectObserver {
         } else if (effect instanceof Committed committed) {
             observer.committed(node, committed.entries());
         } else if (effect instanceof Take take) {
-            observer.taken(
-                    node, take.image().withState(node.detached(take.image().state())));
+            observer.taken(node, node.detachedImage(take.image()));
         } else if (effect instanceof TakePaused take) {
             observer.taken(node, take.image());
         } else if (effect instanceof ReplyLost lost) {

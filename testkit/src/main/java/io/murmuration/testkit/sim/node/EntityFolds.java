@@ -35,8 +35,8 @@ final class EntityFolds implements StateMachine.Observer {
     private @Nullable Object plain;
     private @Nullable String lastKey;
 
-    /** Whether the node led at the last fold, and a fold had written its table. */
-    private boolean led;
+    /** Whether a fold had written the table at the last fold. */
+    private boolean written;
 
     private int foldsOverBudget;
 
@@ -68,7 +68,7 @@ final class EntityFolds implements StateMachine.Observer {
         }
         requireBounded(Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
         lastKey = key;
-        led = node.leads() && Objects.requireNonNull(RowTable.of(after)).index() > 0;
+        written = Objects.requireNonNull(RowTable.of(after)).index() > 0;
         live = result.state();
         plain = EntityState.rewrapped(result.state(), after.with(table));
         Applied<?, ?> detached =
@@ -77,13 +77,14 @@ final class EntityFolds implements StateMachine.Observer {
     }
 
     /**
-     * Whether a state is the result of the last fold's dry run. An observed machine folds again although it reuses
-     * that, so the two are compared here. The checkers compare replies, timers and effects.
+     * Whether a state is the result of the last fold's dry run, or differs only in rows that are not entities. An
+     * observed machine folds again although it reuses that, so the two are compared here. The checkers compare replies,
+     * timers and effects.
      */
     private boolean isReused(Object state) {
         RowTable refolded = Objects.requireNonNull(RowTable.of(Objects.requireNonNull(live)));
         RowTable table = Objects.requireNonNull(RowTable.of(state));
-        if (!led || table.index() != refolded.index() || !Objects.equals(table.backing(), refolded.backing())) {
+        if (!written || table.index() != refolded.index() || !Objects.equals(table.backing(), refolded.backing())) {
             return false;
         }
         Object reused = node.disk().tables().inspect(() -> lastChange(state));

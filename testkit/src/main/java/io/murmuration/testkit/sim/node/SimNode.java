@@ -13,6 +13,7 @@ import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.GroupDriver;
 import io.murmuration.actor.driver.ReplicaLifecycle;
+import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.bootstrap.HaltedReplica;
 import io.murmuration.core.election.Election;
@@ -20,6 +21,7 @@ import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ForkDetected;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
@@ -666,6 +668,16 @@ public final class SimNode {
     public Object detached(@Nullable Object state) {
         Object present = Objects.requireNonNull(state);
         return EntityState.in(present) == null ? present : disk.tables().inspect(() -> EntityState.detached(present));
+    }
+
+    /** Returns an equal image that needs no table, for its entities or for its timers, effects and keys. */
+    public Image<?> detachedImage(Image<?> image) {
+        return disk.tables().inspect(image::listed).withState(detached(image.state()));
+    }
+
+    /** The timers, effects and keys of the running replica. */
+    public ManagedState managed() {
+        return disk.tables().inspect(Objects.requireNonNull(machine())::managed);
     }
 
     /** Whether the Log is leading. */

@@ -26,7 +26,7 @@ public record SimSnapshotReader(SimNode node, UUID group, Members founded) {
         SimCodec codec = node.group().codec();
         if (node.group().hasEntities()) {
             Image<?> image = SimTables.offline(this, tables -> tables.decode(bytes));
-            return image.withState(node.detached(image.state())).encoded(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX);
+            return node.detachedImage(image).encoded(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX);
         }
         Record stored = codec.snapshot(bytes);
         if (!(stored instanceof SuccessorSnapshot successor)) {

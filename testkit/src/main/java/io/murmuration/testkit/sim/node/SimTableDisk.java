@@ -60,7 +60,7 @@ public final class SimTableDisk {
             return new Source(rows, bytes, other);
         }
 
-        /** The log index that a checkpoint stores in its last row, or 0. */
+        /** The log index that a checkpoint stores in a row, or 0. */
         long index() {
             KeyTree.Node<byte[]> row = rows.find(new byte[] {(byte) 0xFF});
             return row == null

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Connects the production {@link TableSnapshots} to a simulated disk, as SnapshotCoder does. Not thread-safe. */
 final class SimTables implements TableSnapshots.Heads {
     static final long SNAPSHOT_BYTES_MAX = 1 << 30;
+    static final long KEY_BYTES_MAX = 1L << 32;
 
     final SimTableFiles files;
     final TableSnapshots snapshots;
@@ -33,7 +34,8 @@ final class SimTables implements TableSnapshots.Heads {
         this.files = files;
         Object initial = Objects.requireNonNull(node.environment().machine(node).initial());
         this.snapshots = new TableSnapshots(
-                new TableSnapshots.Settings(initial, new EntityCodec(node), budget, SNAPSHOT_BYTES_MAX, rows -> {}),
+                new TableSnapshots.Settings(
+                        initial, new EntityCodec(node), budget, SNAPSHOT_BYTES_MAX, KEY_BYTES_MAX, rows -> {}),
                 this,
                 files);
     }

@@ -328,8 +328,8 @@ final class RecoveryChecker {
             requireEqual(
                     node,
                     "idempotency keys",
-                    SameOnAllReplicas.of(own.managed().keys(), group.group()),
-                    SameOnAllReplicas.of(first.managed().keys(), group.group()));
+                    SameOnAllReplicas.of(node.managed().keys(), group.group()),
+                    SameOnAllReplicas.of(healthy().get(0).managed().keys(), group.group()));
         }
     }
 

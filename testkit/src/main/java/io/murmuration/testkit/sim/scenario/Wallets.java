@@ -48,6 +48,9 @@ public final class Wallets implements Workload {
     private final boolean rejects;
     private final int backlog;
     private final int shards;
+    private final Duration keyTime;
+    private final boolean fewKeys;
+    private final boolean refusesKeys;
 
     /** An entity. Its history is a hash of everything that was folded into it. */
     public record Wallet(long balance, int history) implements TableProfile.FewEntities {
@@ -99,7 +102,7 @@ public final class Wallets implements Workload {
 
     record Browse(String prefix, String from, int limit) implements Question, Query<Page<Wallet>> {}
 
-    /** Chooses the number of wallets and shards, the backlog's limit, and whether folds throw. */
+    /** Chooses the number of wallets and shards, the limits of effects and keys, and whether folds throw. */
     public Wallets(long seed, boolean sharded) {
         SimRandom random = SimRandom.named(seed, "wallets");
         this.sharded = sharded;
@@ -107,6 +110,11 @@ public final class Wallets implements Workload {
         this.rejects = random.chance(0.6);
         this.backlog = random.chance(0.3) ? 40 : 1_000;
         this.shards = random.nextInt(2, 4);
+        // The checks of a sharded service expect that no key is dropped.
+        boolean expires = !sharded && random.chance(0.5);
+        this.keyTime = expires ? Duration.ofMillis(random.nextInt(200, 5_000)) : Duration.ofHours(24);
+        this.fewKeys = !sharded && random.chance(0.4);
+        this.refusesKeys = expires && fewKeys && random.nextBoolean();
     }
 
     public StateMachine<Entities<Wallet>> machine() {
@@ -138,7 +146,14 @@ public final class Wallets implements Workload {
                 .emitting(Credit.class)
                 .emitting(HugeCredit.class)
                 .emitting(Notice.class)
-                .limitingEffects(backlog, 64L << 20);
+                .limitingEffects(backlog, 64L << 20)
+                .retainingKeys(keyTime);
+        if (fewKeys) {
+            builder.retainingKeys(keyTime, 4_096);
+        }
+        if (refusesKeys) {
+            builder.refusingKeysWhenFull();
+        }
         return (rejects ? builder.rejectingOnException() : builder).build(Question.class);
     }
 

@@ -371,10 +371,7 @@ final class ServiceRecovery {
         List<Parcel> waiting = simulation.checker().undelivered(states());
         boolean pending = IntStream.range(0, shards)
                 .mapToObj(shard -> Objects.requireNonNull(operator.leader(shard)))
-                .anyMatch(leader -> !Objects.requireNonNull(leader.machine())
-                        .managed()
-                        .effects()
-                        .isEmpty());
+                .anyMatch(leader -> !leader.managed().effects().isEmpty());
         return pending && !waiting.isEmpty()
                 ? waiting.size() + " sent commands, such as " + waiting.get(0).command() + ", are not applied"
                 : null;

@@ -11,6 +11,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.InheritedLimits;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
@@ -176,8 +177,7 @@ final class TracedService {
         if (options.rejectsOnException()) {
             builder.rejectingOnException();
         }
-        builder.limitingEffects(options.backlog().effects(), options.backlog().bytes());
-        builder.retainingKeys(options.retention().time(), options.retention().bytes());
+        InheritedLimits.copy(options, builder);
         builder.version(options.version());
         if (options.upgrade() != null) {
             builder.version(options.version(), options.upgrade());

@@ -81,7 +81,7 @@ final class TableOnDiskTest {
 
     private TableSnapshots replica(ChangesBudget shared) {
         return new TableSnapshots(
-                new TableSnapshots.Settings(folds.initial(), codec, shared, 1 << 20, rows -> {}),
+                new TableSnapshots.Settings(folds.initial(), codec, shared, 1 << 20, 0, rows -> {}),
                 heads,
                 new SimDisk().tables().open());
     }

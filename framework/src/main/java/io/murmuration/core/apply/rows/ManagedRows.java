@@ -1,0 +1,130 @@
+package io.murmuration.core.apply.rows;
+
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCursor;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the rows of a replica's current table that are not entities. A write is told which row it replaces,
+ * which saves a read. Reads may block, and throw {@code TableFailed}. Not thread-safe.
+ */
+public final class ManagedRows {
+    /** The value of a row whose key says everything. */
+    static final byte[] PRESENT = {0};
+
+    private static final byte[] NO_OWNER = {};
+    private static final int PAGE_NAMES = 128;
+
+    private final Supplier<RowTable> table;
+    private final Consumer<RowTable> changed;
+
+    private long index;
+    private long writtenBytes;
+    private byte[] owner = NO_OWNER;
+    private boolean hasMarkers;
+
+    public ManagedRows(Supplier<RowTable> table, Consumer<RowTable> changed) {
+        this.table = table;
+        this.changed = changed;
+    }
+
+    /** A snapshot has replaced the table. */
+    public void restored() {
+        hasMarkers = false;
+    }
+
+    /** The following writes belong to the entry at this index, and so far to no entity. */
+    public void begin(long entryIndex) {
+        index = entryIndex;
+        writtenBytes = 0;
+        owner = NO_OWNER;
+    }
+
+    /** The entry's fold has written the entity with this key. */
+    public void ownedBy(byte[] entity) {
+        owner = entity;
+    }
+
+    /** The heap that the entry's writes take. */
+    public long writtenBytes() {
+        return writtenBytes;
+    }
+
+    byte[] owner() {
+        return owner;
+    }
+
+    /** Returns a row, which {@linkplain Row#isDeleted is deleted} if there is none. */
+    Row get(byte[] key) {
+        return new Row(key, table.get().valueOf(key));
+    }
+
+    void insert(byte[] key, byte[] value) {
+        replace(new Row(key, Row.DELETED), value);
+    }
+
+    void delete(Row row) {
+        replace(row, Row.DELETED);
+    }
+
+    void replace(Row row, byte[] value) {
+        if (!hasMarkers) {
+            hasMarkers = true;
+            addMarkers();
+        }
+        RowTable.Edit edit = new RowTable.Edit(row.key(), row.value().length, value);
+        writtenBytes += edit.bytes();
+        changed.accept(table.get().repeat(edit, index));
+    }
+
+    /**
+     * A row at the start of each kind ends a scan of the kind before, which would otherwise step over its deletions.
+     */
+    private void addMarkers() {
+        for (RowKind kind : RowKind.values()) {
+            if (get(kind.key()).isDeleted()) {
+                insert(kind.key(), PRESENT);
+            }
+        }
+    }
+
+    /** Visits the rows with a prefix that follow a key, until the visitor returns false. Returns that row, or null. */
+    @Nullable
+    Row scan(byte[] prefix, byte[] after, Predicate<Row> continues) {
+        try (RowCursor cursor = table.get().cursor(Arrays.copyOf(after, after.length + 1))) {
+            for (Row row = cursor.next(); row != null && hasPrefix(row.key(), prefix); row = cursor.next()) {
+                if (!continues.test(row)) {
+                    return row;
+                }
+            }
+            return null;
+        }
+    }
+
+    /** Returns the row with a prefix that follows a key, which must exist. */
+    Row next(byte[] prefix, byte[] after) {
+        Row row = scan(prefix, after, any -> false);
+        if (row == null) {
+            throw RowInput.corrupt();
+        }
+        return row;
+    }
+
+    /** Returns a page of the names of one kind's rows. */
+    List<String> namesAfter(RowKind kind, String after) {
+        List<String> names = new ArrayList<>();
+        scan(kind.key(), kind.named(after), row -> names.add(RowKind.nameIn(row.key())) && names.size() < PAGE_NAMES);
+        return names;
+    }
+
+    private static boolean hasPrefix(byte[] key, byte[] prefix) {
+        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+    }
+}

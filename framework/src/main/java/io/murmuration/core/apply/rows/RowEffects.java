@@ -1,0 +1,219 @@
+package io.murmuration.core.apply.rows;
+
+import io.murmuration.core.apply.tables.EffectBacklog;
+import io.murmuration.core.apply.tables.HeapEffects;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.ManagedState.Effect;
+import io.murmuration.core.model.RowCounters;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.machine.MachineOptions;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps effects as rows, in the order in which they were emitted. */
+public final class RowEffects extends EffectBacklog {
+    private final ManagedRows rows;
+    private long sequence;
+
+    /** No effect is before this key, so a scan from here does not step over those that were delivered. */
+    private byte[] beforeOldest = RowKind.EFFECT.key();
+
+    /** The keys that have reached their share of {@link #trackedLimit}, of which there can only be a few. */
+    private final Set<String> full = new TreeSet<>();
+
+    private MachineOptions.@Nullable Backlog trackedLimit;
+
+    private record Queue(Row row, QueueSize size, long first) {
+        static Queue of(Row row) {
+            RowInput in = new RowInput(row.value());
+            return new Queue(row, new QueueSize((int) in.number(), in.number()), in.number());
+        }
+    }
+
+    public RowEffects(ManagedRows rows, RowCounters.OfEffects counters) {
+        super(counters.count(), counters.bytes());
+        this.rows = rows;
+        this.sequence = counters.sequence();
+    }
+
+    public RowCounters.OfEffects counters() {
+        return new RowCounters.OfEffects(sequence, count(), bytes());
+    }
+
+    private @Nullable Queue queue(String name) {
+        Row row = count() == 0 ? null : rows.get(RowKind.EFFECT_QUEUE.named(name));
+        return row == null || row.isDeleted() ? null : Queue.of(row);
+    }
+
+    private Row rowOf(long number) {
+        return rows.get(RowKind.EFFECT.key(number));
+    }
+
+    private static long sequenceOf(Row row) {
+        return RowKind.numberIn(row.key(), 1);
+    }
+
+    @Override
+    public void add(Effect effect) {
+        String name = ManagedState.nameOf(effect.key());
+        Queue queue = queue(name);
+        long own = sequence++;
+        rows.insert(RowKind.EFFECT.key(own), RowFormat.ofEffect(rows.owner(), effect));
+        if (queue == null) {
+            Row none = new Row(RowKind.EFFECT_QUEUE.named(name), Row.DELETED);
+            update(name, new Queue(none, new QueueSize(0, 0), own), effect, 1, own);
+            report(name);
+        } else {
+            rows.insert(RowKind.QUEUED.inQueue(name, own), ManagedRows.PRESENT);
+            update(name, queue, effect, 1, queue.first());
+        }
+    }
+
+    @Override
+    public void remove(String name, Effect effect) {
+        Queue queue = Objects.requireNonNull(queue(name));
+        Row first = rowOf(queue.first());
+        if (!RowFormat.effect(first.value()).id().equals(effect.id())) {
+            Row later = Objects.requireNonNull(search(effect.id()));
+            rows.delete(later);
+            rows.delete(new Row(RowKind.QUEUED.inQueue(name, sequenceOf(later)), ManagedRows.PRESENT));
+            update(name, queue, effect, -1, queue.first());
+            return;
+        }
+        rows.delete(first);
+        Row next = first;
+        if (queue.size().count() > 1) {
+            next = rows.next(RowKind.QUEUED.inQueue(name), RowKind.QUEUED.inQueue(name, queue.first()));
+            rows.delete(next);
+        }
+        update(name, queue, effect, -1, sequenceOf(next));
+        report(name);
+    }
+
+    private void update(String name, Queue queue, Effect effect, int sign, long first) {
+        QueueSize size = new QueueSize(queue.size().count() + sign, queue.size().bytes() + account(effect, sign));
+        if (size.count() == 0) {
+            rows.delete(queue.row());
+        } else {
+            rows.replace(
+                    queue.row(),
+                    new RowOutput()
+                            .number(size.count())
+                            .number(size.bytes())
+                            .number(first)
+                            .finish());
+        }
+        track(name, size);
+        if (count() == 0) {
+            beforeOldest = RowKind.EFFECT.key(sequence - 1);
+        }
+    }
+
+    private void track(String name, QueueSize size) {
+        if (trackedLimit != null && size.count() > 0 && roomIn(size, trackedLimit) == 0) {
+            full.add(name);
+        } else {
+            full.remove(name);
+        }
+    }
+
+    @Override
+    public @Nullable Effect first(String name) {
+        Queue queue = queue(name);
+        return queue == null ? null : RowFormat.effect(rowOf(queue.first()).value());
+    }
+
+    @Override
+    public @Nullable Effect oldest() {
+        if (count() == 0) {
+            return null;
+        }
+        Row row = rows.next(RowKind.EFFECT.key(), beforeOldest);
+        beforeOldest = sequenceOf(row) == 0 ? beforeOldest : RowKind.EFFECT.key(sequenceOf(row) - 1);
+        return RowFormat.effect(row.value());
+    }
+
+    @Override
+    protected @Nullable Effect withId(UUID id) {
+        Row row = search(id);
+        return row == null ? null : RowFormat.effect(row.value());
+    }
+
+    private @Nullable Row search(UUID id) {
+        return rows.scan(
+                RowKind.EFFECT.key(),
+                beforeOldest,
+                row -> !RowFormat.effect(row.value()).id().equals(id));
+    }
+
+    @Override
+    public List<String> keysAfter(String after) {
+        return count() == 0 ? List.of() : rows.namesAfter(RowKind.EFFECT_QUEUE, after);
+    }
+
+    @Override
+    protected @Nullable QueueSize sizeOf(String name) {
+        Queue queue = queue(name);
+        return queue == null ? null : queue.size();
+    }
+
+    /** Visits every key only once, and not before one could be full. */
+    @Override
+    protected Collection<String> possiblyFull(MachineOptions.Backlog limit) {
+        if (!limit.equals(trackedLimit) && roomIn(new QueueSize(count(), bytes()), limit) == 0) {
+            trackedLimit = limit;
+            rows.scan(RowKind.EFFECT_QUEUE.key(), RowKind.EFFECT_QUEUE.key(), row -> {
+                track(RowKind.nameIn(row.key()), Queue.of(row).size());
+                return true;
+            });
+        }
+        return full;
+    }
+
+    @Override
+    public List<Effect> copy() {
+        List<Effect> all = new ArrayList<>();
+        rows.scan(RowKind.EFFECT.key(), RowKind.EFFECT.key(), row -> all.add(RowFormat.effect(row.value())));
+        return new HeapEffects(all).copy();
+    }
+
+    /** Returns the effects that were emitted after one, or with a negative sequence the oldest. */
+    public RowPage<Effect> page(long afterSequence, int limit) {
+        List<RowPage.Item<Effect>> items = new ArrayList<>();
+        Map<String, Integer> ahead = new HashMap<>();
+        long[] bytes = {0};
+        Row next = rows.scan(
+                RowKind.EFFECT.key(), afterSequence < 0 ? beforeOldest : RowKind.EFFECT.key(afterSequence), row -> {
+                    if (items.size() == limit || bytes[0] >= RowPage.BYTES_MAX) {
+                        return false;
+                    }
+                    bytes[0] += row.value().length;
+                    Effect effect = RowFormat.effect(row.value());
+                    int earlier = ahead.compute(
+                            ManagedState.nameOf(effect.key()),
+                            (name, known) -> known == null ? countBefore(name, sequenceOf(row)) : known + 1);
+                    return items.add(new RowPage.Item<>(effect, sequenceOf(row), earlier));
+                });
+        return new RowPage<>(count(), items, next != null);
+    }
+
+    private int countBefore(String name, long own) {
+        long first = Objects.requireNonNull(queue(name)).first();
+        int[] count = {0};
+        if (first != own) {
+            rows.scan(RowKind.QUEUED.inQueue(name), RowKind.QUEUED.inQueue(name, first), row -> {
+                count[0]++;
+                return sequenceOf(row) < own;
+            });
+        }
+        return count[0];
+    }
+}

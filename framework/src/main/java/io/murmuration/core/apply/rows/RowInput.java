@@ -1,0 +1,57 @@
+package io.murmuration.core.apply.rows;
+
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.table.TableFailed;
+import java.util.Arrays;
+
+/** Reads what {@link RowOutput} has written. A row that is missing or too short causes a {@link TableFailed}. */
+final class RowInput {
+    private final byte[] bytes;
+    private int position;
+
+    RowInput(byte[] bytes) {
+        this.bytes = bytes;
+    }
+
+    static TableFailed corrupt() {
+        return TableFailed.corrupt("a row of its timers, effects or idempotency keys is missing or malformed", null);
+    }
+
+    long number() {
+        long value = 0;
+        for (int shift = 0; position < bytes.length; shift += 7) {
+            byte octet = bytes[position++];
+            value |= (octet & 0x7FL) << shift;
+            if (octet >= 0) {
+                return value;
+            }
+        }
+        throw corrupt();
+    }
+
+    String text() {
+        char[] units = new char[length()];
+        for (int at = 0; at < units.length; at++) {
+            units[at] = (char) number();
+        }
+        return new String(units);
+    }
+
+    byte[] bytes() {
+        int length = length();
+        position += length;
+        return Arrays.copyOfRange(bytes, position - length, position);
+    }
+
+    Encoded encoded() {
+        return new Encoded((int) number(), text(), bytes());
+    }
+
+    private int length() {
+        long length = number();
+        if (length < 0 || length > bytes.length - position) {
+            throw corrupt();
+        }
+        return (int) length;
+    }
+}

@@ -1,0 +1,201 @@
+package io.murmuration.core.apply.rows;
+
+import io.murmuration.core.apply.tables.IdempotencyKeys;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.ManagedState.Retention;
+import io.murmuration.core.model.ManagedState.Timer;
+import io.murmuration.core.model.RowCounters;
+import io.murmuration.core.model.table.Row;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps idempotency keys as rows, in the order of their use. It retains exactly the keys that the heap would. Dropping
+ * keys only moves two bounds, and each entry then deletes a few of their rows, so none has unbounded work.
+ *
+ * <p>A row's position and its key's size give the position of the next, so no scan steps over deleted rows. The rows
+ * that are written in random order hold only a position, which keeps compactions cheap.
+ */
+public final class RowKeys implements IdempotencyKeys {
+    /** More than an entry can add. Replicas compare their rows, so it must never change. */
+    private static final int DELETIONS_PER_ENTRY = 8;
+
+    private final ManagedRows rows;
+    private Retention retention;
+
+    // See RowCounters.OfKeys.
+    private long first;
+    private long end;
+    private long retainedFrom;
+    private long retainedSinceMillis;
+    private int count;
+    private long repliesFrom;
+    private long replyBytes;
+
+    /** No key was used before this time. It saves a read at most entries. */
+    private long oldestMillis;
+
+    /** A key that has no row. It saves a second read when that key is added. */
+    private @Nullable String absent;
+
+    public RowKeys(ManagedRows rows, Retention retention, RowCounters.OfKeys counters) {
+        this.rows = rows;
+        this.retention = retention;
+        first = counters.first();
+        end = counters.end();
+        retainedFrom = counters.retainedFrom();
+        retainedSinceMillis = counters.retainedSinceMillis();
+        count = counters.count();
+        repliesFrom = counters.repliesFrom();
+        replyBytes = counters.replyBytes();
+    }
+
+    public RowCounters.OfKeys counters() {
+        return new RowCounters.OfKeys(first, end, retainedFrom, retainedSinceMillis, count, repliesFrom, replyBytes);
+    }
+
+    @Override
+    public void at(long elapsedMillis) {
+        retainedSinceMillis = Math.max(retainedSinceMillis, elapsedMillis - retention.millis());
+    }
+
+    private boolean isRetained(long position, ManagedState.Key key) {
+        return position >= retainedFrom && key.elapsedMillis() >= retainedSinceMillis;
+    }
+
+    private Row rowAt(long position) {
+        return rows.get(RowKind.KEY.key(position));
+    }
+
+    private static byte[] nameOf(String key) {
+        return RowKind.KEY_BY_NAME.named(Timer.idOf(key));
+    }
+
+    private static byte[] valueOf(long position) {
+        return new RowOutput().number(position).finish();
+    }
+
+    @Override
+    public ManagedState.@Nullable Key get(String name) {
+        Row named = rows.get(nameOf(name));
+        if (named.isDeleted()) {
+            absent = name;
+            return null;
+        }
+        long position = new RowInput(named.value()).number();
+        ManagedState.Key key = RowFormat.key(rowAt(position).value());
+        return isRetained(position, key) ? key : null;
+    }
+
+    /** Takes over a key from the heap. They must come oldest first. */
+    public void adopt(ManagedState.Key key) {
+        absent = key.key();
+        add(key);
+        repliesFrom = replyBytes == 0 ? end : repliesFrom;
+    }
+
+    @Override
+    public void add(ManagedState.Key key) {
+        byte[] name = nameOf(key.key());
+        Row named = key.key().equals(absent) ? new Row(name, Row.DELETED) : rows.get(name);
+        absent = null;
+        if (!named.isDeleted()) {
+            rewriteWithoutReply(rowAt(new RowInput(named.value()).number()), true);
+        }
+        rows.replace(named, valueOf(end));
+        rows.insert(RowKind.KEY.key(end), RowFormat.ofKey(rows.owner(), key, false));
+        end += IdempotencyKeys.sizeOf(key.key());
+        replyBytes += IdempotencyKeys.sizeOf(key.reply());
+        count++;
+        retain(retention);
+        evictReplies(2L * (IdempotencyKeys.sizeOf(key.key()) + IdempotencyKeys.sizeOf(key.reply())));
+    }
+
+    /** Frees about {@code bytesMax} at most, because a limit that was lowered may be exceeded by any amount. */
+    private void evictReplies(long bytesMax) {
+        long target = Math.max(retention.bytes(), bytes() - bytesMax);
+        repliesFrom = Math.max(repliesFrom, first);
+        while (bytes() > target && repliesFrom < end) {
+            repliesFrom += IdempotencyKeys.sizeOf(
+                    rewriteWithoutReply(rowAt(repliesFrom), false).key());
+        }
+    }
+
+    private ManagedState.Key rewriteWithoutReply(Row row, boolean supersedes) {
+        ManagedState.Key key = RowFormat.key(row.value());
+        replyBytes -= IdempotencyKeys.sizeOf(key.reply());
+        boolean superseded = supersedes || RowFormat.isSuperseded(row.value());
+        rows.replace(row, RowFormat.ofKey(RowFormat.owner(row.value()), IdempotencyKeys.withoutReply(key), superseded));
+        return key;
+    }
+
+    /** Deletes the rows of a few dropped keys. Called once after each entry. */
+    public void deleteDropped() {
+        for (int left = DELETIONS_PER_ENTRY; left > 0 && count > 0; left--) {
+            if (first >= retainedFrom && oldestMillis >= retainedSinceMillis) {
+                return;
+            }
+            Row row = rowAt(first);
+            ManagedState.Key key = RowFormat.key(row.value());
+            oldestMillis = key.elapsedMillis();
+            if (isRetained(first, key)) {
+                return;
+            }
+            rows.delete(row);
+            if (!RowFormat.isSuperseded(row.value())) {
+                rows.delete(new Row(nameOf(key.key()), valueOf(first)));
+            }
+            first += IdempotencyKeys.sizeOf(key.key());
+            replyBytes -= IdempotencyKeys.sizeOf(key.reply());
+            count--;
+        }
+    }
+
+    @Override
+    public void retain(Retention next) {
+        retention = next;
+        retainedFrom = Math.max(retainedFrom, end - next.bytes() / 2);
+    }
+
+    @Override
+    public Retention retention() {
+        return retention;
+    }
+
+    @Override
+    public ManagedState.@Nullable Key oldest() {
+        if (count == 0) {
+            return null;
+        }
+        Row row = first >= retainedFrom
+                ? rowAt(first)
+                : rows.scan(RowKind.KEY.key(), RowKind.KEY.key(retainedFrom - 1), any -> false);
+        return row == null ? null : RowFormat.key(row.value());
+    }
+
+    @Override
+    public int count() {
+        return count;
+    }
+
+    @Override
+    public long keyBytes() {
+        return end - Math.max(first, retainedFrom);
+    }
+
+    @Override
+    public long bytes() {
+        return keyBytes() + replyBytes;
+    }
+
+    @Override
+    public List<ManagedState.Key> copy() {
+        List<ManagedState.Key> all = new ArrayList<>();
+        rows.scan(RowKind.KEY.key(), RowKind.KEY.key(), row -> {
+            ManagedState.Key key = RowFormat.key(row.value());
+            return !isRetained(RowKind.numberIn(row.key(), 1), key) || all.add(key);
+        });
+        return all;
+    }
+}

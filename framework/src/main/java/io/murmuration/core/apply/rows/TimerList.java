@@ -1,0 +1,107 @@
+package io.murmuration.core.apply.rows;
+
+import io.murmuration.core.model.ManagedState.Timer;
+import io.murmuration.core.model.table.Row;
+import java.util.Arrays;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of timers that wait for the same, in firing order. It keeps the keys of the earliest in the heap, and reads
+ * further ones from where it has stopped, so it does not step over those that have fired. Not thread-safe.
+ */
+final class TimerList {
+    private static final int READ_ROWS = 64;
+
+    /** It keeps this many keys only while their timers are due. */
+    private static final int DUE_MAX = 1_024;
+
+    final long id;
+
+    private final ManagedRows rows;
+
+    /** The keys of all rows up to {@link #readUntil}. */
+    private final NavigableSet<byte[]> earliest = new TreeSet<>(Arrays::compareUnsigned);
+
+    private byte[] readUntil;
+    private int count;
+    private @Nullable Timer first;
+
+    TimerList(ManagedRows rows, long id, int count) {
+        this.rows = rows;
+        this.id = id;
+        this.count = count;
+        this.readUntil = prefix();
+    }
+
+    byte[] prefix() {
+        return RowKind.TIMER.key(id);
+    }
+
+    byte[] keyOf(long dueMillis, long sequence) {
+        return RowKind.TIMER.key(id, dueMillis, sequence);
+    }
+
+    int count() {
+        return count;
+    }
+
+    /** Returns the key of the new row. */
+    byte[] add(Timer timer) {
+        byte[] key = keyOf(timer.dueMillis(), timer.sequence());
+        rows.insert(key, RowFormat.ofTimer(timer));
+        boolean beyond = Arrays.compareUnsigned(key, readUntil) > 0;
+        if (!beyond || earliest.size() == count) {
+            readUntil = beyond ? key : readUntil;
+            earliest.add(key);
+            first = null;
+            if (earliest.size() > 2 * READ_ROWS) {
+                earliest.pollLast();
+                readUntil = earliest.last();
+            }
+        }
+        count++;
+        return key;
+    }
+
+    void remove(Row row) {
+        rows.delete(row);
+        count--;
+        if (earliest.remove(row.key())) {
+            first = null;
+        }
+    }
+
+    @Nullable
+    Timer first() {
+        if (first == null && count > 0) {
+            if (earliest.isEmpty()) {
+                readMore();
+            }
+            first = RowFormat.timer(rows.get(earliest.first()));
+        }
+        return first;
+    }
+
+    /** Counts the timers that are due, up to about {@link #DUE_MAX}. */
+    int due(long elapsedMillis) {
+        byte[] last = keyOf(elapsedMillis, Long.MAX_VALUE);
+        while (earliest.size() < Math.min(count, DUE_MAX) && Arrays.compareUnsigned(readUntil, last) < 0) {
+            readMore();
+        }
+        return earliest.headSet(last, true).size();
+    }
+
+    private void readMore() {
+        int wanted = Math.min(count, earliest.size() + READ_ROWS);
+        Row last = rows.scan(prefix(), readUntil, row -> {
+            earliest.add(row.key());
+            readUntil = row.key();
+            return earliest.size() < wanted;
+        });
+        if (last == null) {
+            throw RowInput.corrupt();
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.murmuration.core.apply.tables;
+
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState.Hold;
+import io.murmuration.core.model.ManagedState.Parked;
+import io.murmuration.core.model.ManagedState.Timer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps timers in the heap. */
+public final class HeapTimers implements Timers {
+    private final Map<String, Timer> byKey = new HashMap<>();
+
+    /** Each timer is in one of these three. */
+    private final NavigableSet<Timer> inOrder = new TreeSet<>(FIRING_ORDER);
+
+    private final NavigableSet<Timer> parked = new TreeSet<>(FIRING_ORDER);
+    private final NavigableSet<Timer> setAside = new TreeSet<>(FIRING_ORDER);
+
+    /** The parked timers again, by the name of the effect key that they wait for. */
+    private final Map<String, NavigableSet<Timer>> queues = new LinkedHashMap<>();
+
+    private long sequence;
+
+    /** Takes timers in firing order. */
+    public HeapTimers(List<Timer> restored) {
+        for (Timer timer : restored) {
+            put(timer);
+            sequence = Math.max(sequence, timer.sequence() + 1);
+        }
+    }
+
+    @Override
+    public void schedule(String key, long dueMillis, Encoded command) {
+        put(new Timer(key, dueMillis, sequence++, command));
+    }
+
+    @Override
+    public void hold(Timer timer, @Nullable Hold hold) {
+        put(new Timer(timer.key(), timer.dueMillis(), timer.sequence(), timer.command(), hold));
+    }
+
+    private void put(Timer timer) {
+        unlist(byKey.put(timer.key(), timer));
+        listOf(timer).add(timer);
+        if (timer.hold() instanceof Parked waits) {
+            queues.computeIfAbsent(waits.queue(), queue -> new TreeSet<>(FIRING_ORDER))
+                    .add(timer);
+        }
+    }
+
+    @Override
+    public void cancel(String key) {
+        unlist(byKey.remove(key));
+    }
+
+    private void unlist(@Nullable Timer timer) {
+        if (timer == null) {
+            return;
+        }
+        listOf(timer).remove(timer);
+        if (timer.hold() instanceof Parked waits) {
+            queues.computeIfPresent(waits.queue(), (name, queue) -> {
+                queue.remove(timer);
+                return queue.isEmpty() ? null : queue;
+            });
+        }
+    }
+
+    private NavigableSet<Timer> listOf(Timer timer) {
+        return timer.hold() == null ? inOrder : timer.hold() instanceof Parked ? parked : setAside;
+    }
+
+    @Override
+    @Nullable
+    public Timer get(String key) {
+        return byKey.get(key);
+    }
+
+    @Override
+    @Nullable
+    public Timer named(String id) {
+        Timer timer = byKey.get(id);
+        return timer != null && Timer.idOf(id).equals(id)
+                ? timer
+                : byKey.values().stream()
+                        .filter(each -> Timer.idOf(each.key()).equals(id))
+                        .findAny()
+                        .orElse(null);
+    }
+
+    @Override
+    @Nullable
+    public Timer firstIn(String queue) {
+        NavigableSet<Timer> waiting = queues.get(queue);
+        return waiting == null ? null : waiting.first();
+    }
+
+    @Override
+    public int countIn(String queue) {
+        NavigableSet<Timer> waiting = queues.get(queue);
+        return waiting == null ? 0 : waiting.size();
+    }
+
+    /** The first page has all of them. */
+    @Override
+    public List<String> queuesAfter(String after) {
+        return after.isEmpty() ? List.copyOf(queues.keySet()) : List.of();
+    }
+
+    @Override
+    public void retryAll() {
+        List.copyOf(setAside).forEach(timer -> hold(timer, null));
+    }
+
+    @Override
+    public @Nullable Timer firstSetAside() {
+        return setAside.isEmpty() ? null : setAside.first();
+    }
+
+    @Override
+    public int setAsideCount() {
+        return setAside.size();
+    }
+
+    @Override
+    public int parkedCount() {
+        return parked.size();
+    }
+
+    @Override
+    @Nullable
+    public Timer first() {
+        return inOrder.isEmpty() ? null : inOrder.first();
+    }
+
+    @Override
+    public int due(long elapsedMillis, int countMax) {
+        int count = 0;
+        for (Timer timer : inOrder) {
+            if (count == countMax || timer.dueMillis() > elapsedMillis) {
+                break;
+            }
+            count++;
+        }
+        return count;
+    }
+
+    @Override
+    public int count() {
+        return byKey.size();
+    }
+
+    @Override
+    public List<Timer> copy() {
+        List<Timer> all = new ArrayList<>(count());
+        List.of(parked, setAside, inOrder).forEach(all::addAll);
+        all.sort(FIRING_ORDER); // merges three runs in linear time
+        return all;
+    }
+}

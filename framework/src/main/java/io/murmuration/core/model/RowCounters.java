@@ -1,0 +1,54 @@
+package io.murmuration.core.model;
+
+import java.util.List;
+
+/** What a snapshot holds of timers, effects and idempotency keys that are rows. */
+public record RowCounters(OfTimers timers, OfEffects effects, OfKeys keys) {
+    public static final RowCounters INITIAL = new RowCounters(
+            new OfTimers(0, List.of(new TimerList(0, 0), new TimerList(1, 0), new TimerList(2, 0))),
+            new OfEffects(0, 0, 0),
+            new OfKeys(0, 0, 0, 0, 0, 0, 0));
+
+    /**
+     * The timers.
+     *
+     * @param sequence that of the next timer
+     * @param lists the parked timers, the scheduled ones, any that were retried together, and those that are set aside
+     */
+    public record OfTimers(long sequence, List<TimerList> lists) {
+        public OfTimers {
+            lists = List.copyOf(lists);
+            if (lists.size() < 3) {
+                throw new IllegalArgumentException("Timers have at least 3 lists, not " + lists.size() + ".");
+            }
+        }
+    }
+
+    public record TimerList(long id, int count) {}
+
+    /**
+     * The effects.
+     *
+     * @param sequence that of the next effect
+     */
+    public record OfEffects(long sequence, int count, long bytes) {}
+
+    /**
+     * The idempotency keys. A key's position is the counted size of all keys that were used before it.
+     *
+     * @param first the position of the oldest key that has not been deleted
+     * @param end the position of the next key
+     * @param retainedFrom keys at lower positions have been dropped for room
+     * @param retainedSinceMillis keys that were used earlier have expired
+     * @param repliesFrom keys at lower positions have lost their replies; can differ between replicas
+     * @param replyBytes the size of the other replies; can differ between replicas
+     */
+    public record OfKeys(
+            long first,
+            long end,
+            long retainedFrom,
+            long retainedSinceMillis,
+            int count,
+            long repliesFrom,
+            long replyBytes) {}
+}

@@ -1,0 +1,62 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in the timers, effects and idempotency keys that are rows. */
+final class RowMutants {
+    private static final String SOURCE = "entities";
+    private static final String ON_DISK = "io.murmuration.testkit.sim.node.PendingRowsTest#";
+
+    private RowMutants() {}
+
+    static List<Mutant> stored() {
+        return List.of(
+                Mutant.of("earlier timer row missed", SOURCE, "a timer fires late")
+                        .patch(
+                                "core/apply/rows/TimerList.java",
+                                "!beyond || earliest.size() == count",
+                                "beyond && earliest.size() == count")
+                        .withEntities("LOSS")
+                        .caughtBy("TIMER_ONCE", "TABLE_INTACT"),
+                Mutant.of("key rows restart at position 0", SOURCE, "a restart overwrites keys")
+                        .patch("core/apply/rows/RowKeys.java", "end = counters.end();", "")
+                        .withEntities("CRASH")
+                        .caughtBy("MANAGED_STATE", "TABLE_INTACT", "KEY_ONCE", "SAME_STATE"),
+                Mutant.of("expired key row still counts", SOURCE, "a new command is taken for a retry")
+                        .patch("core/apply/rows/RowKeys.java", " && key.elapsedMillis() >= retainedSinceMillis", "")
+                        .withEntities("LOSS")
+                        .caughtBy("MANAGED_STATE"),
+                Mutant.of("key rows dropped despite refusal", SOURCE, "a retry is applied twice")
+                        .patch("core/apply/AppliedState.java", "refusesKeysBeyond > 0", "refusesKeysBeyond < 0")
+                        .withEntities("LOSS")
+                        .caughtBy("KEY_ONCE"),
+                Mutant.of("keys not moved to rows", SOURCE, "a retry after the upgrade is applied twice")
+                        .patch("core/apply/ManagedTables.java", "drain(oldKeys, ((RowKeys) keys)::adopt);", "")
+                        .caughtByUnitTest(ON_DISK + "theActivationMovesEverythingAndRepeatsNoDelivery"));
+    }
+
+    static List<Mutant> leading() {
+        return List.of(
+                Mutant.of("key rows raised for a silent member", SOURCE, "a member in the heap runs out of it")
+                        .patch(
+                                "core/apply/leader/KeyRetention.java",
+                                "getOrDefault(member, loggedBytes)",
+                                "getOrDefault(member, BYTES_MAX)")
+                        .caughtByUnitTest(ON_DISK + "theLimitOfKeysIsRaisedOnlyWhileAllMembersUseTheDisk"),
+                Mutant.of("key rows lowered for a silent member", SOURCE, "an outage drops keys")
+                        .patch(
+                                "core/apply/leader/KeyRetention.java",
+                                "getOrDefault(member, loggedBytes)",
+                                "getOrDefault(member, 0L)")
+                        .caughtByUnitTest(ON_DISK + "theLimitOfKeysIsRaisedOnlyWhileAllMembersUseTheDisk"),
+                Mutant.of("failed effect row not found again", SOURCE, "an effect is never delivered")
+                        .patch(
+                                "core/apply/leader/DeliveryWindow.java",
+                                "scanAllAt = Deadline.earlier(scanAllAt, time);",
+                                "")
+                        .caughtByUnitTest(ON_DISK + "failingEffectsStayOnDiskAndHoldUpNoOthers"),
+                Mutant.of("parked timer row not found again", SOURCE, "a timer never fires")
+                        .patch("core/apply/leader/ResumeSchedule.java", "scansAgain |= !queues.contains(queue);", "")
+                        .caughtByUnitTest(ON_DISK + "timersThatAreParkedForManyKeysAllFire"));
+    }
+}

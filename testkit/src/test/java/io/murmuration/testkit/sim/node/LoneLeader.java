@@ -1,0 +1,206 @@
+package io.murmuration.testkit.sim.node;
+
+import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.actor.table.ChangesBudget;
+import io.murmuration.actor.table.TableSnapshots;
+import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.MachineSettings;
+import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.apply.leader.DeliveryLimits;
+import io.murmuration.core.apply.leader.DryRunCopy;
+import io.murmuration.core.apply.leader.LeaderPort;
+import io.murmuration.core.apply.leader.LeaderTasks;
+import io.murmuration.core.apply.leader.ManagedView;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** A leader with a table on a simulated disk. Each entry gets a dry run, and commits at once. */
+final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
+    static final UUID ID = new UUID(1, 1);
+    static final Peer SELF = new Peer("n1", ID);
+    static final Peer SECOND = new Peer("n2", ID);
+    static final Peer THIRD = new Peer("n3", ID);
+    static final long CHANGES_BYTES = 32 << 10;
+    static final long KEY_BYTES = 1L << 32;
+
+    private static final long MILLI = 1_000_000;
+
+    final SimCodec codec = new SimCodec(null, List.of(), true);
+    final List<Object> delivered = new ArrayList<>();
+    final List<MachineRpc> told = new ArrayList<>();
+
+    /** Returns why an effect's attempt fails, or null. */
+    Function<Object, Throwable> handler = effect -> null;
+
+    Machine<?> machine;
+    LeaderTasks tasks;
+
+    private final TableSnapshots snapshots;
+    private final ArrayDeque<Payload> appended = new ArrayDeque<>();
+    private final ArrayDeque<Attempt> attempts = new ArrayDeque<>();
+    private Supplier<DryRunCopy> copy;
+    private DryRun.Result result;
+    private long millis;
+    private long sequence;
+
+    LoneLeader(StateMachine<?> folds, int featureLevel) {
+        snapshots = new TableSnapshots(
+                new TableSnapshots.Settings(
+                        folds.initial(), codec, new ChangesBudget(CHANGES_BYTES), 1 << 20, KEY_BYTES, rows -> {}),
+                this,
+                new SimDisk().tables().open());
+        Sessions.Table sessions =
+                new Sessions.Table(List.of(new Snapshot.Session(1, ID, "n1", 1, 0, List.of())), List.of());
+        Members members = Members.voting(List.of(SELF, SECOND, THIRD)).withFeatureLevel(featureLevel);
+        start(
+                folds,
+                new Image<>(EntryId.NONE, members, LogTime.START, 0, 0, sessions, snapshots.initial(folds.initial())));
+    }
+
+    /** Starts a release from a snapshot. */
+    void restart(StateMachine<?> folds) {
+        start(folds, snapshots.decode(snapshots.encode(machine.appliedState().image())));
+    }
+
+    private void start(StateMachine<?> folds, Image<?> image) {
+        appended.clear();
+        attempts.clear();
+        machine = Machine.restored(new Blueprint<>("test", SELF, folds, codec, MachineSettings.DEFAULT), image);
+        tasks = new LeaderTasks(machine, new DeliveryLimits(1_000 * MILLI, 10 * MILLI, 1_000 * MILLI, 8), this);
+        tasks.leads(1);
+        commit(new Payload.NoOp());
+        pass(1);
+    }
+
+    /** Returns what was logged. The key may be null. */
+    Payload ask(String key, Command<?> command) {
+        Encoded encoded = codec.encode(command);
+        sequence++;
+        return commit(new Payload.Proposed(
+                1, sequence, sequence, key == null ? encoded : new KeyedCommand(key, 1, encoded).wrapped()));
+    }
+
+    Payload commit(Payload payload) {
+        EntryId id = new EntryId(machine.applied().index() + 1, 1);
+        result = null;
+        tasks.dryRun(new DryRun(id.index(), List.of(new Entry(id, millis, payload)), true));
+        step();
+        if (result == null) {
+            tasks.copied(copy.get());
+            step();
+        }
+        Payload logged = result.replaced().getOrDefault(id.index(), payload);
+        for (Effect effect : machine.committed(List.of(new Entry(id, millis, logged)), true)) {
+            if (effect instanceof Effect.Take take) {
+                snapshots.encode(take.image());
+                machine.snapshotEnded(id.index(), true);
+            } else if (effect instanceof Effect.Stop) {
+                throw new AssertionError(effect);
+            }
+        }
+        step();
+        return logged;
+    }
+
+    /** Steps only when the tasks have asked for it, or have got a message. */
+    void pass(long duration) {
+        for (long end = millis + duration; millis < end; millis++) {
+            if (Deadline.due(tasks.wakeAt(), millis * MILLI)) {
+                step();
+            }
+            for (int left = attempts.size(); left > 0; left--) {
+                end(attempts.remove());
+            }
+            while (!appended.isEmpty()) {
+                commit(appended.remove());
+            }
+        }
+    }
+
+    private void end(Attempt attempt) {
+        Object effect = codec.decode(attempt.effect().value());
+        Throwable failure = handler.apply(effect);
+        if (failure == null) {
+            delivered.add(effect);
+            tasks.delivered(attempt.id(), null);
+        } else {
+            tasks.notDelivered(attempt.id(), "it is down", failure, millis * MILLI);
+        }
+        step();
+    }
+
+    void step() {
+        tasks.step(millis * MILLI, millis);
+    }
+
+    ManagedView view() {
+        return tasks.view(millis * MILLI, millis);
+    }
+
+    @Override
+    public Blocks encode(Image<?> withoutTable) {
+        return SnapshotFormat.toBlocks(withoutTable.encoded(ID, codec, Integer.MAX_VALUE), Integer.MAX_VALUE);
+    }
+
+    @Override
+    public Image<?> decode(Blocks head, UnaryOperator<Image<?>> complete) {
+        return complete.apply(Image.of(SnapshotFormat.fromBlocks(head), codec));
+    }
+
+    @Override
+    public void followLeadership() {}
+
+    @Override
+    public void append(long term, List<Payload> payloads) {
+        appended.addAll(payloads);
+    }
+
+    @Override
+    public void deliver(Attempt attempt) {
+        attempts.add(attempt);
+    }
+
+    @Override
+    public void abandon(Attempt attempt) {}
+
+    @Override
+    public void copy(Supplier<DryRunCopy> job) {
+        copy = job;
+    }
+
+    @Override
+    public void dryRunEnded(DryRun.Result ended) {
+        result = ended;
+    }
+
+    @Override
+    public void tellMembers(MachineRpc message) {
+        told.add(message);
+    }
+
+    @Override
+    public void report(String sentence, Throwable cause) {}
+}
