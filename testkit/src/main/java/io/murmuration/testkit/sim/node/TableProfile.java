@@ -19,7 +19,7 @@ public final class TableProfile {
     private static final int NEIGHBOURS = 31;
 
     private static final List<Double> DISK_SHARES = List.of(1.0, 1.0, 0.7, 0.7, 0.3);
-    private static final int CHUNK_BYTES_MIN = 100;
+    private static final int CHUNK_BYTES_MIN = 500;
 
     private final Object initial;
     private final SimRandom random;
@@ -76,8 +76,11 @@ public final class TableProfile {
         return calm ? changesBytes * (NEIGHBOURS + 1) : changesBytes;
     }
 
+    /**
+     * Most rows of a table are those of timers, effects and keys. Smaller chunks would outlast the checks' deadlines.
+     */
     int chunkBytes(int usual) {
-        return hasFewEntities() ? Math.max(CHUNK_BYTES_MIN, usual / 4) : 16 * usual;
+        return hasFewEntities() ? Math.max(CHUNK_BYTES_MIN, usual) : 48 * usual;
     }
 
     /** Gives the replicas enough heap to catch up in time. */
