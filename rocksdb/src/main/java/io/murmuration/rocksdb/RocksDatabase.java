@@ -163,8 +163,12 @@ final class RocksDatabase implements TableEngine.Database {
 
     @Override
     public long diskBytes() {
+        return property("rocksdb.live-sst-files-size");
+    }
+
+    long property(String name) {
         try {
-            return db.getLongProperty("rocksdb.live-sst-files-size");
+            return db.getLongProperty(name);
         } catch (RocksDBException e) {
             throw failure(e);
         }

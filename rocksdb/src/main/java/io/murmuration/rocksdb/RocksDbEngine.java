@@ -97,10 +97,16 @@ public final class RocksDbEngine implements TableEngine {
                         .setCacheIndexAndFilterBlocks(true)
                         .setCacheIndexAndFilterBlocksWithHighPriority(true))
                 .setWriteBufferManager(writeBuffers)
-                .setWriteBufferSize(Math.min(64 * MIB, memoryBytes / 4))
+                // A full buffer stays until it is flushed, even above the limit, and eight tables can write at once.
+                .setWriteBufferSize(Math.min(64 * MIB, memoryBytes / 8))
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 // Every snapshot adds a small file. Merging more of them at once rewrites the rest less often.
                 .setLevel0FileNumCompactionTrigger(8)
+                // With scattered keys, each such merge rewrites the whole next level. By default that has 256 MiB, so
+                // a command would cost more and more until a shard has outgrown it.
+                .setMaxBytesForLevelBase(8 * MIB)
+                .setTargetFileSizeBase(8 * MIB)
+                .setTargetFileSizeMultiplier(2)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors() / 2))
                 .setMaxOpenFiles(OpenFiles.SHARE_MIN)
                 // Each part of the cache of open files would round its share up.
