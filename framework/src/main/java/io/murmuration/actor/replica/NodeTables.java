@@ -39,6 +39,9 @@ public final class NodeTables implements Extension {
     private static final String ENGINE = "io.murmuration.rocksdb.RocksDbEngine";
     private static final long MEMORY_MIN = 1 << 20;
 
+    /** Beyond this the page cache serves nearly as well, and the kernel can reclaim that. */
+    private static final long DERIVED_MEMORY_MAX = 256 << 20;
+
     private final Config config;
     private final ClassLoader classes;
     private final @Nullable ChangesBudget changes;
@@ -56,12 +59,13 @@ public final class NodeTables implements Extension {
         config = system.settings().config();
         classes = system.dynamicAccess().classLoader();
         String storage = config.getString(STORAGE);
-        long bytes = config.getBytes(MEMORY);
+        long bytes = memoryBytes(config.getBytes(MEMORY), Runtime.getRuntime().maxMemory());
         if (!storage.equals("heap") && !storage.equals("disk")) {
             throw new IllegalArgumentException(STORAGE + " is \"" + storage + "\"; it must be heap or disk.");
         }
         if (bytes < MEMORY_MIN) {
-            throw new IllegalArgumentException(MEMORY + " is " + bytes + "; it must be at least 1 MiB.");
+            throw new IllegalArgumentException(
+                    MEMORY + " is " + bytes + "; it must be at least 1 MiB, or 0 to derive it from the heap.");
         }
         long heapBytes = Math.min(bytes / 4, Runtime.getRuntime().maxMemory() / 8);
         changes = storage.equals("disk") ? new ChangesBudget(heapBytes) : null;
@@ -87,6 +91,10 @@ public final class NodeTables implements Extension {
     /** The disk space for the idempotency keys of all tables. */
     long keyBytes() {
         return keyBytes;
+    }
+
+    static long memoryBytes(long configured, long heapBytes) {
+        return configured == 0 ? Math.min(heapBytes / 2, DERIVED_MEMORY_MAX) : configured;
     }
 
     public static NodeTables of(ActorSystem<?> system) {

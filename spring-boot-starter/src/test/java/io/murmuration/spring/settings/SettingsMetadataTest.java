@@ -47,7 +47,7 @@ final class SettingsMetadataTest {
         "loops.loops.parallelism-factor, Double, 0.5, The event loops",
         "bootstrap.remove-unreachable-clients-after, String, 30s, How long a client node",
         "entities.storage, String, heap, heap: the table must fit",
-        "entities.memory-max, DataSize, 256MB, The memory of all tables",
+        "entities.memory-max, DataSize, 0MB, The memory of all tables",
         "admin.token, String, '', The bearer token",
         "sharding.zone, String, '', This node's failure domain"
     })
