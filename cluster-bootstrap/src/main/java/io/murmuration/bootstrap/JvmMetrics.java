@@ -44,6 +44,7 @@ final class JvmMetrics {
         Tags tags = Tags.of("node", node);
         collections = bind(() -> new JvmGcMetrics(tags));
         bind(() -> new JvmMemoryMetrics(tags));
+        bind(() -> new ResidentMemoryMetrics(tags));
         bind(() -> new JvmThreadMetrics(tags));
         bind(() -> new ProcessorMetrics(tags));
         bind(() -> new FileDescriptorMetrics(tags));

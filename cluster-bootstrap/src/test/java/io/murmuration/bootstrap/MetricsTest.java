@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The metrics of a single node. */
@@ -253,6 +254,12 @@ final class MetricsTest {
                 "process_files_open_files",
                 "process_start_time_seconds")) {
             assertThat(series).as(name).anyMatch(line -> line.matches(name + "\\{.*node=\"n1\".*"));
+        }
+        if (OS.LINUX.isCurrentOs()) {
+            assertThat(series)
+                    .filteredOn(line -> line.startsWith("process_resident_memory_bytes{"))
+                    .singleElement()
+                    .matches(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))) > 50e6);
         }
         assertThat(applications.getMeters())
                 .isNotEmpty()
