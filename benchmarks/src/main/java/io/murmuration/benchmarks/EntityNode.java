@@ -129,8 +129,12 @@ final class EntityNode {
     }
 
     private CompletionStage<Long> write(int number) {
-        int offset = ThreadLocalRandom.current().nextInt(NOISE.length() - VALUE_BYTES);
-        return group.ask(new Put(key(number), NOISE.substring(offset, offset + VALUE_BYTES)), LONG);
+        return group.ask(new Put(key(number), randomText(VALUE_BYTES)), LONG);
+    }
+
+    static String randomText(int length) {
+        int offset = ThreadLocalRandom.current().nextInt(NOISE.length() - length);
+        return NOISE.substring(offset, offset + length);
     }
 
     /** Parks a waiter on each key of a range, and completes when all have had their first answer. */

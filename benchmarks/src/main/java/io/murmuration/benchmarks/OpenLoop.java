@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -36,12 +38,7 @@ final class OpenLoop {
 
     private void ask(long perSecond, long nanos) {
         try {
-            double apart = 1e9 / perSecond;
-            for (long number = 0; number * apart < nanos; number++) {
-                long due = recorder.start() + (long) (number * apart) / TICK * TICK;
-                for (long early = due - System.nanoTime(); early > 0; early = due - System.nanoTime()) {
-                    LockSupport.parkNanos(early);
-                }
+            pace(recorder.start(), perSecond, offset -> offset < nanos, due -> {
                 open.incrementAndGet();
                 CompletionStage<?> unused = request.get().whenComplete((answer, failed) -> {
                     if (failed == null) {
@@ -51,10 +48,22 @@ final class OpenLoop {
                     }
                     end();
                 });
-            }
+            });
             end();
         } catch (RuntimeException e) {
             ended.completeExceptionally(e);
+        }
+    }
+
+    /** Passes each due time to {@code send} when it has come, while {@code more} accepts its offset from the start. */
+    static void pace(long start, long perSecond, LongPredicate more, LongConsumer send) {
+        double apart = 1e9 / perSecond;
+        for (long number = 0; more.test((long) (number * apart)); number++) {
+            long due = start + (long) (number * apart) / TICK * TICK;
+            for (long early = due - System.nanoTime(); early > 0; early = due - System.nanoTime()) {
+                LockSupport.parkNanos(early);
+            }
+            send.accept(due);
         }
     }
 

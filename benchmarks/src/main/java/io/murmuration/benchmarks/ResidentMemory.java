@@ -8,10 +8,13 @@ import java.util.stream.Collectors;
 
 /** Reads the resident memory of processes from Linux. It excludes the page cache, except for mapped files. */
 final class ResidentMemory {
+    static final String NOW = "VmRSS:";
+    static final String PEAK = "VmHWM:";
+
     private ResidentMemory() {}
 
     static String of(List<ProcessHandle> processes) {
-        return mebibytes(processes, "VmRSS:") + " MiB, at peak " + mebibytes(processes, "VmHWM:");
+        return mebibytes(processes, NOW) + " MiB, at peak " + mebibytes(processes, PEAK);
     }
 
     private static String mebibytes(List<ProcessHandle> processes, String field) {
@@ -19,14 +22,19 @@ final class ResidentMemory {
     }
 
     private static String mebibytes(ProcessHandle process, String field) {
+        long bytes = bytes(process, field);
+        return bytes == 0 ? "unknown" : String.valueOf(bytes >> 20);
+    }
+
+    /** Returns 0 if the process has ended, or the system is not Linux. */
+    static long bytes(ProcessHandle process, String field) {
         try {
             return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
                     .filter(line -> line.startsWith(field))
-                    .map(line -> String.valueOf(Long.parseLong(line.replaceAll("\\D", "")) / 1_024))
-                    .findFirst()
-                    .orElse("unknown");
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1_024)
+                    .sum();
         } catch (IOException notLinux) {
-            return "unknown";
+            return 0;
         }
     }
 }
