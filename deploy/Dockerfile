@@ -18,9 +18,12 @@ VOLUME /data
 # A subdirectory, because the root of a volume can contain lost+found.
 ENV MURMURATION_DATA_DIR=/data/node
 ENV MURMURATION_BIND=0.0.0.0
+# By default, glibc keeps freed native memory in up to eight arenas for each core of the host.
+ENV MALLOC_ARENA_MAX=2
 # The service's API, Pekko remoting and Pekko Management.
 EXPOSE 8081 17355 7626
 
+# 60% suits a memory limit of 2 GiB or more. docs/operations/container-memory.md has the formula.
 # The exec form makes the JVM process 1, so that SIGTERM shuts the node down gracefully.
 ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "-Dinventory.http.host=0.0.0.0", \
             "-jar", "/app/inventory.jar"]
