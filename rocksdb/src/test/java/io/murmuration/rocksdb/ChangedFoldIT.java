@@ -212,6 +212,7 @@ final class ChangedFoldIT {
     }
 
     @Test
+    @Tag("slow")
     void aChangedPlainStateIsFoundAfterSigkill() throws Exception {
         try (JvmCluster jvms = JvmCluster.create();
                 LocalCluster cluster = new LocalCluster(folder, 1)) {
