@@ -18,6 +18,8 @@ tests:
         values: 1x3 0x16
       - series: 'murmuration_replicas_with_finding{kind="cpu_starved",node="n1",job="murmuration",instance="n1"}'
         values: 2x7 0x12
+      - series: 'murmuration_replicas_with_finding{kind="memory_full",node="n1",job="murmuration",instance="n1"}'
+        values: 2x7 0x12
       - series: 'murmuration_replicas_with_finding{kind="forked",node="n1",job="murmuration",instance="n1"}'
         values: 2x7 0x12
       - series: 'murmuration_replicas_with_finding{kind="forked",node="n2",job="murmuration",instance="n2"}'
@@ -68,6 +70,14 @@ tests:
             exp_annotations:
               summary: "n1 is starved of CPU."
               description: "Run murmuration explain on this node, and raise its CPU limit or its heap."
+      - {alertname: MurmurationMemoryFull, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationMemoryFull
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: memory_full, severity: warning}
+            exp_annotations:
+              summary: "n1 refuses callers for lack of memory."
+              description: "Run murmuration explain on this node, and raise its heap or reduce the use that it names."
       - {alertname: MurmurationConflictingHistories, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationConflictingHistories
         eval_time: 1m

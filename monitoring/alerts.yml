@@ -64,6 +64,15 @@ groups:
           summary: "{{ $labels.instance }} is starved of CPU."
           description: "Run murmuration explain on this node, and raise its CPU limit or its heap."
 
+      - alert: MurmurationMemoryFull
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="memory_full"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="memory_full"} > 0)[4m:15s]) > 4
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses callers for lack of memory."
+          description: "Run murmuration explain on this node, and raise its heap or reduce the use that it names."
+
       - alert: MurmurationConflictingHistories
         expr: |
           max_over_time(murmuration_replicas_with_finding{kind=~"forked|other_group"}[2m]) > 0

@@ -158,21 +158,28 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.4.0
          */
-        KEYS_FULL;
+        KEYS_FULL,
+        /**
+         * A part of this node's memory budget is used up, so it refuses requests, or commands that add data.
+         *
+         * @since 0.4.0
+         */
+        MEMORY_FULL;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
          * wait for its end. The others concern the application's timers, effects, upgrades and resources, and the
          * restart may be their remedy.
          *
-         * @return false for {@link #CPU_STARVED}, {@link #KEYS_FULL}, {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING},
-         *     {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING}, {@link #UNREADABLE_VALUES}
-         *     and {@link #TIMERS_SET_ASIDE}
+         * @return false for {@link #MEMORY_FULL}, {@link #CPU_STARVED}, {@link #KEYS_FULL}, {@link #BACKLOG_FULL},
+         *     {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING},
+         *     {@link #UNREADABLE_VALUES} and {@link #TIMERS_SET_ASIDE}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
             return switch (this) {
                 case KEYS_FULL,
+                        MEMORY_FULL,
                         BACKLOG_FULL,
                         EFFECT_FAILING,
                         EFFECTS_DELAYED,

@@ -4,10 +4,14 @@ import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.dispatch.StarvationMonitor;
 import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.group.RemovalRule;
+import io.murmuration.actor.memory.MemoryExtension;
+import io.murmuration.actor.memory.MemoryPool;
+import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.node.NodeRuntime;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.CallObserver;
 import io.murmuration.spi.GroupHost;
+import io.murmuration.spi.HttpMemory;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -201,5 +205,27 @@ final class NodeGroupHost implements GroupHost {
     @Override
     public boolean isStarved() {
         return StarvationMonitor.of(system).problem() != null;
+    }
+
+    @Override
+    public HttpMemory httpMemory() {
+        return new HttpAccount(MemoryExtension.of(system).pool(MemoryUse.HTTP).open());
+    }
+
+    private record HttpAccount(MemoryPool.Account account) implements HttpMemory {
+        @Override
+        public long limit() {
+            return account.pool().limit();
+        }
+
+        @Override
+        public void add(long bytes) {
+            account.add(bytes);
+        }
+
+        @Override
+        public void refused() {
+            account.pool().refuse();
+        }
     }
 }

@@ -73,6 +73,8 @@ final class ArchitectureTest {
             .definedBy(resideInAPackage(ACTOR).and(DescribedPredicate.not(RELEASED_NAMES)))
             .layer("dispatch")
             .definedBy(ACTOR + ".dispatch")
+            .layer("memory")
+            .definedBy(ACTOR + ".memory")
             .layer("cbor")
             .definedBy(CODEC + ".cbor", ACTOR + ".cbor")
             .layer("codec")
@@ -105,28 +107,31 @@ final class ArchitectureTest {
             .mayNotAccessAnyLayer()
             .whereLayer("cbor")
             .mayNotAccessAnyLayer()
-            .whereLayer("table")
+            .whereLayer("memory")
             .mayNotAccessAnyLayer()
+            .whereLayer("table")
+            .mayOnlyAccessLayers("memory")
             .whereLayer("codec")
             .mayOnlyAccessLayers("cbor")
             .whereLayer("messages")
-            .mayOnlyAccessLayers("dispatch", "table")
+            .mayOnlyAccessLayers("memory", "dispatch", "table")
             .whereLayer("driver")
-            .mayOnlyAccessLayers("table", "messages")
+            .mayOnlyAccessLayers("memory", "table", "messages")
             .whereLayer("format")
             .mayOnlyAccessLayers("table", "messages")
             .whereLayer("transport")
             .mayOnlyAccessLayers("dispatch", "messages", "driver", "format")
             .whereLayer("status")
-            .mayOnlyAccessLayers("table", "messages")
+            .mayOnlyAccessLayers("memory", "table", "messages")
             .whereLayer("watch")
             .mayOnlyAccessLayers("messages")
             .whereLayer("wait")
-            .mayOnlyAccessLayers("dispatch", "messages", "driver")
+            .mayOnlyAccessLayers("memory", "dispatch", "messages", "driver")
             .whereLayer("metrics")
-            .mayOnlyAccessLayers("dispatch", "table", "messages", "status")
+            .mayOnlyAccessLayers("memory", "dispatch", "table", "messages", "status")
             .whereLayer("gateway")
             .mayOnlyAccessLayers(
+                    "memory",
                     "dispatch",
                     "cbor",
                     "table",
@@ -138,10 +143,19 @@ final class ArchitectureTest {
                     "wait",
                     "metrics")
             .whereLayer("replica")
-            .mayOnlyAccessLayers("dispatch", "table", "messages", "driver", "format", "transport", "metrics")
+            .mayOnlyAccessLayers("memory", "dispatch", "table", "messages", "driver", "format", "transport", "metrics")
             .whereLayer("group")
             .mayOnlyAccessLayers(
-                    "dispatch", "codec", "table", "messages", "driver", "transport", "gateway", "replica", "metrics")
+                    "memory",
+                    "dispatch",
+                    "codec",
+                    "table",
+                    "messages",
+                    "driver",
+                    "transport",
+                    "gateway",
+                    "replica",
+                    "metrics")
             .whereLayer("released names")
             .mayNotBeAccessedByAnyLayer();
 

@@ -58,7 +58,7 @@ final class LargeStateIT {
                     cluster,
                     BlocksNode.class,
                     // Once the state is written, snapshots are taken only on request, so that each step can be timed.
-                    // Before that, all-groups-bytes-max forces one if the log reaches an eighth of the heap.
+                    // Before that, the memory budget forces one if the log outgrows its share.
                     "-Dmurmuration.snapshot-every-bytes=1GiB",
                     "-Dmurmuration.log-bytes-max=2GiB",
                     "-Dmurmuration.tail-bytes-max=0");

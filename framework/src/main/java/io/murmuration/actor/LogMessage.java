@@ -125,6 +125,9 @@ public sealed interface LogMessage
     /** From Machine: send {@link MachineMessage.Leads} now and at every change. */
     record FollowLeadership() implements Local {}
 
+    /** From Machine: it is short of memory, and must be able to refuse commands from now on. */
+    record RequireDryRuns() implements Local {}
+
     /**
      * From Machine: append these entries. Ignored unless this node still leads the term.
      *

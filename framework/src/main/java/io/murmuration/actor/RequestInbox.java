@@ -64,7 +64,8 @@ public final class RequestInbox {
         gathering.answering(callers);
     }
 
-    private static long size(Asked asked) {
+    /** The estimated heap that a request takes in the inbox. */
+    public static long size(Asked asked) {
         if (asked instanceof GatewayMessage.Ask ask) {
             return OVERHEAD_BYTES + ask.command().size();
         }

@@ -1,5 +1,6 @@
 package io.murmuration.actor;
 
+import io.murmuration.actor.memory.MemoryView;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
@@ -73,11 +74,12 @@ public sealed interface StatusPart {
             boolean paused,
             ManagedView managed,
             @Nullable TableView table,
-            String unreadable)
+            String unreadable,
+            MemoryView memory)
             implements StatusPart {
 
         public OfMachine(long applied, int sessions, boolean hasState, boolean paused, ManagedView managed) {
-            this(applied, sessions, hasState, paused, managed, null, "");
+            this(applied, sessions, hasState, paused, managed, null, "", MemoryView.NONE);
         }
 
         public OfMachine(long applied, int sessions, boolean hasState, boolean paused) {

@@ -115,4 +115,13 @@ public interface GroupHost {
     default boolean isStarved() {
         return false;
     }
+
+    /**
+     * {@return the memory for HTTP bodies, or null if this node has no budget for them}
+     *
+     * @since 0.4.0
+     */
+    default @Nullable HttpMemory httpMemory() {
+        return null;
+    }
 }

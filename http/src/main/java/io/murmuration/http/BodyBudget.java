@@ -1,5 +1,7 @@
 package io.murmuration.http;
 
+import io.murmuration.Murmuration;
+import io.murmuration.spi.HttpMemory;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -14,6 +16,7 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.stream.KillSwitch;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -48,18 +51,42 @@ final class BodyBudget implements Extension {
         }
     }
 
-    private final long bytesMax;
+    private final HttpMemory memory;
     private final LongSupplier clock;
     private final Map<Object, Content> contents = new HashMap<>();
 
     /** The one that has waited longest for its connection is first. */
     private final Set<Outgoing> sending = new LinkedHashSet<>();
 
+    private final StrictBodies strict;
     private long held;
 
     BodyBudget(long bytesMax, LongSupplier clock) {
-        this.bytesMax = bytesMax;
+        this(new Unshared(2 * bytesMax), clock);
+    }
+
+    private BodyBudget(HttpMemory memory, LongSupplier clock) {
+        this.memory = memory;
         this.clock = clock;
+        this.strict = new StrictBodies(clock);
+    }
+
+    /** Half of the memory. The other half is for replies, which cannot be refused. */
+    long bytesMax() {
+        return memory.limit() / 2;
+    }
+
+    private void count(long bytes) {
+        held += bytes;
+        memory.add(bytes);
+    }
+
+    /** Whether a response may be a strict entity, which can be neither evicted nor seen to leave. */
+    synchronized boolean admitsStrict(byte[] body) {
+        long before = strict.unreadBytes();
+        boolean admitted = strict.admit(body, bytesMax() / 2);
+        memory.add(strict.unreadBytes() - before);
+        return admitted;
     }
 
     static BodyBudget of(ActorSystem system) {
@@ -68,12 +95,12 @@ final class BodyBudget implements Extension {
 
     /** Counts bytes until {@link #release}, or throws a {@link Refusal}. */
     synchronized void reserve(long bytes) {
-        take(bytes, bytesMax);
+        take(bytes, bytesMax());
     }
 
     /** The same for a command that waits, which must leave room for those that end its wait. */
     synchronized void reserveForWait(long bytes) {
-        take(bytes, bytesMax / 2);
+        take(bytes, bytesMax() / 2);
     }
 
     /** Completes when the bodies that are being sent now have left, or have been dropped. */
@@ -84,7 +111,7 @@ final class BodyBudget implements Extension {
     }
 
     synchronized void release(long bytes) {
-        held -= bytes;
+        count(-bytes);
     }
 
     synchronized long held() {
@@ -123,10 +150,10 @@ final class BodyBudget implements Extension {
             Content known = contents.get(content.key);
             if (known == null) {
                 if (content.reply) {
-                    evict(content.bytes.length, 2 * bytesMax, any -> true);
-                    held += content.bytes.length;
+                    evict(content.bytes.length, 2 * bytesMax(), any -> true);
+                    count(content.bytes.length);
                 } else {
-                    take(content.bytes.length, bytesMax);
+                    take(content.bytes.length, bytesMax());
                 }
                 contents.put(content.key, content);
             }
@@ -144,11 +171,12 @@ final class BodyBudget implements Extension {
     private void take(long bytes, long limit) {
         evict(bytes, limit, Outgoing::isStalled);
         if (!fits(bytes, limit)) {
+            memory.refused();
             throw new Refusal(
                     Problem.Code.OVERLOADED,
                     "This node's memory for large requests and responses is in use. Retry later, or on another node.");
         }
-        held += bytes;
+        count(bytes);
     }
 
     private void evict(long bytes, long limit, Predicate<Outgoing> which) {
@@ -224,7 +252,7 @@ final class BodyBudget implements Extension {
             synchronized (BodyBudget.this) {
                 if (content != null && sending.remove(this) && --content.readers == 0) {
                     contents.remove(content.key);
-                    held -= size;
+                    count(-size);
                 }
                 content = null;
                 closed.complete(null);
@@ -246,10 +274,22 @@ final class BodyBudget implements Extension {
         }
     }
 
+    /** For an ActorSystem that runs no node. */
+    private record Unshared(long limit) implements HttpMemory {
+        @Override
+        public void add(long bytes) {}
+
+        @Override
+        public void refused() {}
+    }
+
     private static final class Id extends AbstractExtensionId<BodyBudget> {
         @Override
         public BodyBudget createExtension(ExtendedActorSystem system) {
-            return new BodyBudget(Runtime.getRuntime().maxMemory() / 8, System::nanoTime);
+            HttpMemory memory = Murmuration.find(Adapter.toTyped(system))
+                    .map(node -> node.host().httpMemory())
+                    .orElseGet(() -> new Unshared(Runtime.getRuntime().maxMemory() / 4));
+            return new BodyBudget(memory, System::nanoTime);
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,6 +44,8 @@ final class Endpoint {
     /** A proxy that compresses responses makes their tags weak. */
     private static final Pattern ENTITY_TAG = Pattern.compile("(?:W/)?\"([!#-~]{1,128})\"");
 
+    private static final int QUEUED_ANSWERS_MAX = 8;
+
     private record Target(Operation operation, boolean events) {}
 
     private final Definition api;
@@ -56,6 +59,7 @@ final class Endpoint {
     private final DocsPage docs;
     private final RequestObservations observations;
     private final Executor dispatcher;
+    private final Semaphore queuedAnswers = new Semaphore(QUEUED_ANSWERS_MAX);
 
     /** {@code asRoute} if the application's directives see the responses. */
     Endpoint(Definition api, boolean asRoute) {
@@ -178,7 +182,7 @@ final class Endpoint {
         } else {
             // A reply can be large, so it is encoded off the threads that complete the group's calls. But waiters end
             // all at once, and each one's copy of the answer would stay in the dispatcher's queue.
-            Executor encoder = exchange.waits() ? Runnable::run : dispatcher;
+            Executor encoder = exchange.waits() ? Runnable::run : this::encode;
             var unused = accepted.thenCompose(value -> operation
                             .call()
                             .run(exchange, value)
@@ -190,6 +194,18 @@ final class Endpoint {
                     .thenAccept(exchange::finish);
         }
         return exchange.response();
+    }
+
+    /** No budget counts a queued answer. Beyond a few, the group's thread encodes them, which slows its reads. */
+    private void encode(Runnable encoding) {
+        if (queuedAnswers.tryAcquire()) {
+            dispatcher.execute(() -> {
+                queuedAnswers.release();
+                encoding.run();
+            });
+        } else {
+            encoding.run();
+        }
     }
 
     private void checkOriginAndMethod(HttpRequest request, Target target) {

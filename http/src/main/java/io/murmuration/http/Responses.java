@@ -5,6 +5,7 @@ import io.murmuration.http.json.StrictJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -25,7 +26,7 @@ final class Responses {
     private final BodyBudget budget;
     private final boolean strict;
 
-    /** {@code strict} responses can be read more than once, and so cannot be counted. */
+    /** {@code strict} responses can be read more than once. They are streamed only while too many are unread. */
     Responses(BodyBudget budget, boolean strict) {
         this.budget = budget;
         this.strict = strict;
@@ -45,17 +46,19 @@ final class Responses {
         Operation.Output reply = operation.reply();
         if (!answer.changed() || reply == null) {
             return response.withStatus(answer.changed() ? StatusCodes.NO_CONTENT : StatusCodes.NOT_MODIFIED);
-        } else if (strict) {
-            return response.withEntity(
-                    ContentTypes.APPLICATION_JSON,
-                    ByteString.fromArrayUnsafe(StrictJson.write(reply.shape(), answer.value())));
         }
+        byte[] encoded = strict ? StrictJson.write(reply.shape(), answer.value()) : null;
+        if (encoded != null && (encoded.length <= BodyBudget.SMALL_BYTES || budget.admitsStrict(encoded))) {
+            return response.withEntity(ContentTypes.APPLICATION_JSON, ByteString.fromArrayUnsafe(encoded));
+        }
+        Supplier<byte[]> bytes = () ->
+                encoded != null ? encoded : json(operation, answer.value()).toArrayUnsafe();
         SharedKillSwitch connection = KillSwitches.shared("response");
         BodyBudget.Outgoing body = operation.kind().isCommand()
-                ? budget.force(StrictJson.write(reply.shape(), answer.value()), connection)
+                ? budget.force(encoded != null ? encoded : StrictJson.write(reply.shape(), answer.value()), connection)
                 : budget.share(
                         version == null ? new Object() : new Key(this, operation.name(), request, version),
-                        () -> json(operation, answer.value()).toArrayUnsafe(),
+                        bytes,
                         connection);
         if (body.size() <= BodyBudget.SMALL_BYTES) {
             return response.withEntity(ContentTypes.APPLICATION_JSON, body.next());

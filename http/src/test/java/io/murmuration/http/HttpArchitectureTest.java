@@ -23,7 +23,11 @@ final class HttpArchitectureTest {
         classes()
                 .should()
                 .onlyDependOnClassesThat(resideOutsideOfPackage("io.murmuration..")
-                        .or(resideInAnyPackage("io.murmuration", "io.murmuration.machine", "io.murmuration.http.."))
+                        .or(resideInAnyPackage(
+                                "io.murmuration",
+                                "io.murmuration.machine",
+                                "io.murmuration.spi",
+                                "io.murmuration.http.."))
                         .or(belongToAnyOf(SealedTypes.class)))
                 .check(CLASSES);
     }

@@ -10,6 +10,7 @@ public final class PendingResult {
     private final CompletableFuture<Object> future = new CompletableFuture<>();
     private final AtomicBoolean claimed = new AtomicBoolean();
     private @Nullable Observer observer;
+    private @Nullable Runnable release;
 
     /** Learns the outcome before the caller does, whose continuations may block. It must not throw. */
     @FunctionalInterface
@@ -23,7 +24,17 @@ public final class PendingResult {
         observer = only;
     }
 
+    /** Sets what frees the request's memory at its end. Call it before the result is passed to another thread. */
+    public void releaseWith(Runnable action) {
+        release = action;
+    }
+
     private void report(@Nullable Throwable failure) {
+        Runnable held = release;
+        if (held != null) {
+            release = null;
+            held.run();
+        }
         Observer once = observer;
         if (once != null) {
             observer = null;

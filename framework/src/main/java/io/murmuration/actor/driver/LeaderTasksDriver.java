@@ -4,6 +4,8 @@ import io.murmuration.DeliverySettings;
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.DataRoom;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ManagedTables;
@@ -47,7 +49,8 @@ final class LeaderTasksDriver implements LeaderPort {
             ReplicaHost host,
             WakeTimer timer,
             Executor background,
-            @Nullable EffectRunner effects) {
+            @Nullable EffectRunner effects,
+            DataRoom room) {
         this.replica = replica;
         this.core = core;
         this.host = host;
@@ -56,6 +59,7 @@ final class LeaderTasksDriver implements LeaderPort {
         this.tasks = new LeaderTasks(
                 core, effects == null ? EffectRunner.limitsOf(DeliverySettings.DEFAULT) : effects.limits(), this);
         this.timer = timer;
+        tasks.limitData(room);
     }
 
     /** Handles one message, and returns the Machine's effects. Must be followed by {@link #step}. */
@@ -131,6 +135,10 @@ final class LeaderTasksDriver implements LeaderPort {
         if (effects != null) {
             effects.close();
         }
+    }
+
+    AppliedState<?> latest() {
+        return tasks.latest();
     }
 
     LeaderCounts counts() {

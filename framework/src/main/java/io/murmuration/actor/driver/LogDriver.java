@@ -7,6 +7,7 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.core.log.Effect;
 import io.murmuration.core.log.Moment;
 import io.murmuration.core.log.Port;
@@ -41,7 +42,7 @@ public final class LogDriver {
         this.disk = diskBudget.join(host.nanos());
         this.timer = new WakeTimer(host);
         this.budget = budget;
-        this.memory = budget.join();
+        this.memory = budget.join(MemoryUse.LOGS, () -> host.toLog(new LogMessage.Wake()));
     }
 
     /** Handles one message. An exception means that the whole replica must stop. */
@@ -51,9 +52,10 @@ public final class LogDriver {
         if (disk.adjust(core.retainedBytes(), now)) {
             perform(core.shareDisk(disk.equalShare(), disk.limit(), now));
         }
-        long share = memory.adjust(core.bytes());
+        long share = memory.adjust(core.bytes() + core.queuedBytes());
         if (share != MemoryBudget.UNCHANGED) {
             perform(core.share(share, budget.isFull(), host.nanos()));
+            memory.count(core.bytes() + core.queuedBytes());
         }
         timer.ensure(core.wakeAt());
     }
@@ -167,6 +169,8 @@ public final class LogDriver {
             return core.members().deletedAt(m.index());
         } else if (message instanceof LogMessage.ForeignNode m) {
             core.members().foreignNode(m.node(), m.group());
+        } else if (message instanceof LogMessage.RequireDryRuns) {
+            core.requireDryRuns();
         } else if (message instanceof LogMessage.Notices m) {
             notices = m.notices();
         } else if (message instanceof LogMessage.HaltBelow m) {

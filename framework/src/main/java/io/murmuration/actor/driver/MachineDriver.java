@@ -43,7 +43,7 @@ public final class MachineDriver implements Port {
     private final Machine<?> core;
     private final ReplicaHost host;
     private final ReplySender replies;
-    private final MemoryBudget.Part memory;
+    private final MachineMemory memory;
     private final Executor background;
     private final Executor prompt;
     private final LeaderTasksDriver leading;
@@ -92,7 +92,8 @@ public final class MachineDriver implements Port {
         this.results = core.appliedState().results();
         this.stateHashes =
                 results == null ? null : new StateHashSchedule(core, results, host, budget, background, () -> stopped);
-        this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects);
+        this.memory = new MachineMemory(core, budget, host, wake);
+        this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects, memory);
         this.scan = new EntityScanDriver(replica, core, host, scans, background);
         this.background = background;
         this.prompt = copying;
@@ -100,7 +101,6 @@ public final class MachineDriver implements Port {
         this.core = core;
         this.host = host;
         this.replies = new ReplySender(replica, host);
-        this.memory = budget.join();
     }
 
     /** Called once, before any message. */
@@ -108,6 +108,7 @@ public final class MachineDriver implements Port {
         perform(core.start());
         leading.step();
         checkStoredValues();
+        perform(memory.adjust(leading.latest()));
     }
 
     private void checkStoredValues() {
@@ -130,6 +131,7 @@ public final class MachineDriver implements Port {
         tables.begin(wake);
         try {
             handle(message);
+            perform(memory.adjust(leading.latest()));
             if (tables.waits(TableMemory.Use.CHANGES) || tables.waits(TableMemory.Use.DRY_RUNS)) {
                 timer.ensure(tables.expireOthers(host.nanos()));
             }
@@ -186,7 +188,8 @@ public final class MachineDriver implements Port {
                 core.isPaused(),
                 leading.view(),
                 table == null ? null : TableView.of(table, cache, scan.sentence()),
-                unreadable);
+                unreadable,
+                memory.view());
     }
 
     public LeaderCounts counts() {
@@ -281,10 +284,6 @@ public final class MachineDriver implements Port {
         for (Effect effect : effects) {
             host.beforeEffect(effect);
             effect.to(this);
-        }
-        long share = memory.adjust(core.watches().bytes());
-        if (share != MemoryBudget.UNCHANGED) {
-            core.watches().keep(share);
         }
     }
 

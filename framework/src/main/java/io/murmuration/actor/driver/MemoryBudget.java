@@ -1,53 +1,83 @@
 package io.murmuration.actor.driver;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import io.murmuration.actor.memory.Heap;
+import io.murmuration.actor.memory.MemoryPool;
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.actor.memory.NodeMemory;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds the memory of all groups of a node, whose own limits assume few groups. Once they hold half of the budget
+ * Tells the replicas of a node how much they may keep of what they can evict. Once they hold half of a use's pool
  * together, each is given an equal share. Thread-safe.
  */
 public final class MemoryBudget {
+
     /** Returned by {@link Part#adjust} when the previous share still applies. */
     static final long UNCHANGED = -1;
 
     private static final long ADJUST_INTERVAL_NANOS = 100_000_000;
 
-    private final long bytesMax;
-
-    /** Smaller changes of a part are not counted, so that parts rarely write to shared memory. */
-    private final long stepBytes;
-
+    private final NodeMemory node;
     private final LongSupplier clock;
-    private final AtomicLong held = new AtomicLong();
-    private final AtomicInteger parts = new AtomicInteger();
+    private final List<Part> parts = new CopyOnWriteArrayList<>();
+    private volatile long sweptAt;
 
-    public MemoryBudget(long bytesMax, LongSupplier clock) {
-        this.bytesMax = bytesMax;
-        this.stepBytes = Math.min(64 << 10, bytesMax / 16);
+    public MemoryBudget(NodeMemory node, LongSupplier clock) {
+        this.node = node;
         this.clock = clock;
+        this.sweptAt = clock.getAsLong() - ADJUST_INTERVAL_NANOS;
     }
 
-    /** Adds a holder of memory. */
-    public Part join() {
-        parts.incrementAndGet();
-        return new Part();
+    /** Creates a budget that limits only logs and watch histories. */
+    public MemoryBudget(long bytesMax, LongSupplier clock) {
+        this(new NodeMemory(() -> Long.MAX_VALUE, bytesMax, true, Heap.UNLIMITED, clock), clock);
     }
 
-    int parts() {
-        return parts.get();
+    public NodeMemory node() {
+        return node;
     }
 
+    /** Adds a holder of memory. Any thread may call {@code wake}, which must make it call {@link Part#adjust}. */
+    public Part join(MemoryUse use, Runnable wake) {
+        Part part = new Part(node.pool(use), wake);
+        parts.add(part);
+        return part;
+    }
+
+    int replicas() {
+        return node.pool(MemoryUse.WATCHES).accounts();
+    }
+
+    /** Whether the logs exceed their limit. */
     boolean isFull() {
-        return held.get() > bytesMax;
+        return node.pool(MemoryUse.LOGS).isFull();
     }
 
-    /** What one actor holds. Not thread-safe. */
+    /** An idle replica receives no message, and so would keep what it took when its share was larger. */
+    private void wakeIdleHolders(long now) {
+        if (now - sweptAt >= ADJUST_INTERVAL_NANOS) {
+            sweptAt = now;
+            parts.forEach(Part::wakeIfShareShrank);
+        }
+    }
+
+    /** What one actor holds for one use. Not thread-safe. */
     public final class Part {
-        private long counted;
-        private boolean bounded;
-        private long adjustedAt = clock.getAsLong() - ADJUST_INTERVAL_NANOS;
+        private final MemoryPool pool;
+        private final MemoryPool.Account account;
+        private final Runnable wake;
+        private volatile long share = Long.MAX_VALUE;
+        private volatile boolean woken;
+        private boolean wasFull;
+        private long adjustedAt;
+
+        private Part(MemoryPool pool, Runnable wake) {
+            this.pool = pool;
+            this.account = pool.open();
+            this.wake = wake;
+        }
 
         /**
          * Reports what the owner holds now.
@@ -55,26 +85,51 @@ public final class MemoryBudget {
          * @return its new share in bytes, {@link Long#MAX_VALUE} if only its own limits apply, or {@link #UNCHANGED}
          */
         public long adjust(long bytes) {
-            if (Math.abs(bytes - counted) >= stepBytes) {
-                held.addAndGet(bytes - counted);
-                counted = bytes;
-            }
-            boolean scarce = held.get() > bytesMax / 2;
-            if (!scarce && !bounded) {
+            count(bytes);
+            boolean scarce = isScarce();
+            boolean bounded = share != Long.MAX_VALUE;
+            if (!scarce && !bounded && !woken) {
                 return UNCHANGED;
             }
             long now = clock.getAsLong();
-            if (now - adjustedAt < ADJUST_INTERVAL_NANOS) {
+            boolean full = pool.isFull();
+            if (bounded && !woken && (wasFull || !full) && now - adjustedAt < ADJUST_INTERVAL_NANOS) {
                 return UNCHANGED;
             }
             adjustedAt = now;
-            bounded = scarce;
-            return scarce ? bytesMax / parts.get() : Long.MAX_VALUE;
+            wasFull = full;
+            share = scarce ? pool.share() : Long.MAX_VALUE;
+            woken = false;
+            wakeIdleHolders(now);
+            return share;
+        }
+
+        /** Reports what the owner holds after an eviction. */
+        void count(long bytes) {
+            account.set(bytes);
+        }
+
+        /** The share that {@link #adjust} has returned last. */
+        long share() {
+            return share;
+        }
+
+        private boolean isScarce() {
+            return pool.held() > pool.limit() / 2;
+        }
+
+        private void wakeIfShareShrank() {
+            long next = pool.share();
+            if (!woken && isScarce() && account.bytes() > next / 2 && next < share - share / 8) {
+                woken = true;
+                wake.run();
+            }
         }
 
         void leave() {
-            held.addAndGet(-counted);
-            parts.decrementAndGet();
+            parts.remove(this);
+            account.set(0);
+            account.close();
         }
     }
 }

@@ -3,6 +3,8 @@ package io.murmuration.actor.driver;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.table.TableExport;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.model.Blocks;
@@ -39,17 +41,22 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         void deleteBelow(Effect.DeleteBelow effect);
     }
 
+    /** A smaller download is not what fills the heap. */
+    private static final long MEASURED_OFFSET_MIN = 1 << 20;
+
     private final ReplicaId replica;
     private final Snapshots core;
     private final ReplicaHost host;
     private final Storage storage;
+    private final NodeMemory memory;
     private final WakeTimer timer;
     private @Nullable TableTransfers tables;
 
     /** What is being saved, if the machine has entities. */
     private @Nullable Blocks saving;
 
-    public SnapshotsDriver(ReplicaId replica, Snapshots core, ReplicaHost host, Storage storage) {
+    public SnapshotsDriver(ReplicaId replica, Snapshots core, ReplicaHost host, Storage storage, NodeMemory memory) {
+        this.memory = memory;
         this.replica = replica;
         this.core = core;
         this.host = host;
@@ -59,7 +66,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     /** Must be called before the first message if the machine has entities. */
     public void useTables(TableSnapshots snapshots, SerialJobs.Background background) {
-        tables = new TableTransfers(snapshots, core, this, host::nanos, background);
+        tables = new TableTransfers(snapshots, core, this, host::nanos, background, memory.pool(MemoryUse.TRANSFERS));
     }
 
     private TableTransfers tables() {
@@ -79,6 +86,13 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     /** Handles one message. An exception means that the whole replica must stop. */
     public void receive(SnapshotsMessage message) {
         perform(decide(message, host.nanos()));
+    }
+
+    /** Releases its part of the memory budget. */
+    public void stop() {
+        if (tables != null) {
+            tables.stop();
+        }
     }
 
     public StatusPart status() {
@@ -124,6 +138,11 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
             return List.of();
         }
         host.accepted(wire);
+        if (rpc instanceof SnapshotRpc.SnapshotChunk chunk
+                && chunk.offset() >= MEASURED_OFFSET_MIN
+                && (tables == null || !tables.isOnDisk())) {
+            memory.heap().requireRoomToLoad(0);
+        }
         return core.receive(wire.from(), rpc, now);
     }
 

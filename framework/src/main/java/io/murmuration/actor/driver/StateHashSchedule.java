@@ -25,8 +25,8 @@ final class StateHashSchedule {
     /** A smaller state is always hashed, however slow the node is. */
     private static final int VALUES_PER_CLOCK_READ = 1_024;
 
-    /** The pause after a hash, in multiples of its duration and for each part of the budget. A replica has two. */
-    private static final long PAUSE_FACTOR = 100;
+    /** The pause after a hash, in multiples of its duration and for each replica of the node. */
+    private static final long PAUSE_FACTOR = 200;
 
     private final Machine<?> core;
     private final ResultTracker results;
@@ -100,7 +100,7 @@ final class StateHashSchedule {
         // The shorter of two, so that neither class loading nor one GC pause delays the next hash for long.
         long nanos = Math.min(now - startedAt, previousNanos);
         previousNanos = now - startedAt;
-        pausedUntil = now + nanos * PAUSE_FACTOR * node.parts();
+        pausedUntil = now + nanos * PAUSE_FACTOR * node.replicas();
         large = running && hash != null && nanos > BLOCKING_NANOS_MAX;
         running = false;
         note(hash);

@@ -1,5 +1,6 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.actor.table.ChunkReader;
 import io.murmuration.actor.table.TableExport;
 import io.murmuration.actor.table.TableImport;
@@ -43,12 +44,18 @@ final class TableTransfers {
     private final SerialJobs reads;
     private final SerialJobs deletions;
     private final Set<Effect.Export> queued = new HashSet<>();
+    private final MemoryPool pool;
+
+    /** Open only during a transfer, so that idle replicas take no share. */
+    private MemoryPool.@Nullable Account memory;
+
     private @Nullable Download download;
     private @Nullable Served served;
 
     private static final class Download {
         final long number;
         final TableImport rows;
+        long unwrittenBytes;
 
         /** Set by the job that fails, so that those after it do nothing. */
         volatile boolean failed;
@@ -62,7 +69,13 @@ final class TableTransfers {
     private record Served(SnapshotId id, ChunkReader chunks) {}
 
     TableTransfers(
-            TableSnapshots tables, Snapshots core, Owner owner, LongSupplier clock, SerialJobs.Background background) {
+            TableSnapshots tables,
+            Snapshots core,
+            Owner owner,
+            LongSupplier clock,
+            SerialJobs.Background background,
+            MemoryPool pool) {
+        this.pool = pool;
         this.tables = tables;
         this.core = core;
         this.owner = owner;
@@ -80,9 +93,14 @@ final class TableTransfers {
             download = new Download(effect.download(), tables.startImport());
         }
         Download current = download;
+        long size = effect.bytes().size();
+        current.unwrittenBytes += size;
         importing(current, () -> {
             current.rows.add(effect.bytes());
-            return () -> owner.perform(core.imported(current.number, effect.end(), clock.getAsLong()));
+            return () -> {
+                current.unwrittenBytes -= size;
+                owner.perform(core.imported(current.number, effect.end(), clock.getAsLong()));
+            };
         });
     }
 
@@ -151,7 +169,7 @@ final class TableTransfers {
                 return;
             }
             closeServed();
-            served = new Served(id, new ChunkReader(export));
+            served = new Served(id, new ChunkReader(export, pool::share));
             owner.perform(core.opened(id, TableEnvelope.transferBytes(snapshot), clock.getAsLong()));
         });
     }
@@ -176,6 +194,7 @@ final class TableTransfers {
                         empty ? new byte[0] : current.chunks().read(request.node(), request.offset(), request.length());
                 return () -> {
                     queued.remove(request);
+                    count();
                     owner.send(new Effect.Send(
                             request.node(),
                             new SnapshotChunk(request.id(), request.offset(), Blocks.of(bytes), request.last())));
@@ -200,6 +219,33 @@ final class TableTransfers {
         }
         if (served != null && !core.serves(served.id())) {
             closeServed();
+        }
+        count();
+    }
+
+    private void count() {
+        if (download == null && served == null) {
+            stop();
+        } else {
+            memory = memory == null ? pool.open() : memory;
+            memory.set((download == null ? 0 : download.unwrittenBytes)
+                    + (served == null ? 0 : served.chunks().keptBytes()));
+        }
+        if (isOnDisk()) {
+            // Half, because the transfers that start later lower the share.
+            core.limitBuffer(pool.share() / 2);
+        }
+    }
+
+    boolean isOnDisk() {
+        return tables.isOnDisk();
+    }
+
+    void stop() {
+        if (memory != null) {
+            memory.set(0);
+            memory.close();
+            memory = null;
         }
     }
 

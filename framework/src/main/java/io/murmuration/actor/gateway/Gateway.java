@@ -12,6 +12,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.FatalErrorGuard;
 import io.murmuration.actor.driver.Endpoint;
+import io.murmuration.actor.memory.MemoryExtension;
 import io.murmuration.actor.status.StatusActor;
 import io.murmuration.actor.transport.ChunkSize;
 import io.murmuration.actor.transport.OutboundRoutes;
@@ -92,6 +93,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements G
                     evaluator,
                     ChunkSize.ordinary(system.settings().config()),
                     NodeWaitBudget.of(system),
+                    MemoryExtension.of(system),
                     CompletionDispatcher.threads(system),
                     new SecureRandom(),
                     stopped,

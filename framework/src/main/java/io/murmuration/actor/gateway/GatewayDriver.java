@@ -21,6 +21,8 @@ import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.actor.driver.ClientDriver;
 import io.murmuration.actor.driver.DriverHost;
 import io.murmuration.actor.driver.Endpoint;
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.actor.wait.WaitDriver;
 import io.murmuration.actor.watch.Subscriptions;
@@ -102,6 +104,7 @@ public final class GatewayDriver implements ClientDriver.Host {
             @Nullable QueryEvaluator evaluator,
             int replyBytesMax,
             WaitBudget waitBudget,
+            NodeMemory memory,
             Executor callers,
             RandomGenerator random,
             CompletableFuture<String> stopped,
@@ -130,6 +133,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     private final CompletionDispatcher completions;
     private final GatewayVerifier verifier;
     private final WaitDriver waits;
+    private final AnswerWindow answers;
     /** Null on a node with a replica. */
     private final @Nullable UsageReporter usage;
 
@@ -152,6 +156,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     private int answered;
 
     private boolean replicaUp;
+    private long replicaStarts;
     private MachineActivity activity;
     /** The voters as last reported, for the status of a replica that waits to be added. */
     private List<String> voters = List.of();
@@ -185,6 +190,7 @@ public final class GatewayDriver implements ClientDriver.Host {
                 ? null
                 : new RemoteQueryHandler(node, evaluator, codec, toOtherGateway, context.replyBytesMax());
         this.completions = new CompletionDispatcher(context.callers());
+        this.answers = new AnswerWindow(context.memory().pool(MemoryUse.ANSWERS));
         this.client = new Client(context.client(), context.random());
         client.recovering(evaluator != null);
         this.usage = evaluator == null
@@ -200,7 +206,8 @@ public final class GatewayDriver implements ClientDriver.Host {
                         codec,
                         evaluator == null ? null : evaluator::answer,
                         context.replyBytesMax(),
-                        context.waitBudget()),
+                        context.waitBudget(),
+                        context.memory().pool(MemoryUse.WAITERS)),
                 client,
                 driver,
                 new GatewayWaits(port, completions, toOtherGateway, usage, this::readForWaiters));
@@ -448,6 +455,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     /** Takes the place of {@link GatewayMessage.ReplicaUp}, whose actors only the host knows. */
     public void replicaUp(UUID id, MachineActivity machine) {
         replicaUp = true;
+        replicaStarts++;
         verifier.replicaUp();
         activity = machine;
         lag.reset();
@@ -558,6 +566,7 @@ public final class GatewayDriver implements ClientDriver.Host {
                         pending, caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
         verifier.stop(closeReason);
         waits.close(closeReason);
+        answers.close();
         completions.tell();
         stopped.complete(closeReason);
     }
@@ -677,8 +686,18 @@ public final class GatewayDriver implements ClientDriver.Host {
         }
         ReadsDone done = new ReadsDone(query.handedOver(), query.numbers());
         CompletionDispatcher readers = completions.forAnotherThread();
-        ReadBatch batch = new ReadBatch(asked, machine, readers, port, done);
+        ReadBatch batch = new ReadBatch(asked, machine, readers, port, done, answers, resumption(query.index()));
         host.toMachine(new MachineMessage.Read(query.index(), batch));
+    }
+
+    /** After a restart of the replica, the client hands the unanswered reads over again by itself. */
+    private Consumer<ReadBatch> resumption(long index) {
+        long starts = replicaStarts;
+        return rest -> port.tell(new GatewayMessage.Task("resume reads", () -> {
+            if (replicaUp && starts == replicaStarts) {
+                host.toMachine(new MachineMessage.Read(index, rest));
+            }
+        }));
     }
 
     private void readForWaiters(MachineMessage.Read read) {

@@ -1,5 +1,6 @@
 package io.murmuration.actor.gateway;
 
+import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.model.FeatureLevel;
 import java.util.concurrent.CompletionStage;
@@ -20,10 +21,12 @@ public record GatewayHandle(
         IntSupplier featureLevel,
         BooleanSupplier leads,
         DeletionProgress deletion,
-        GroupRecorder recorder) {
+        GroupRecorder recorder,
+        NodeMemory memory) {
 
     /** For a node without a replica, which does not learn the feature level. */
-    public GatewayHandle(GatewayPort gateway, CompletionStage<String> stopped, GroupRecorder recorder) {
-        this(gateway, stopped, () -> FeatureLevel.BASE, () -> false, new DeletionProgress(), recorder);
+    public GatewayHandle(
+            GatewayPort gateway, CompletionStage<String> stopped, GroupRecorder recorder, NodeMemory memory) {
+        this(gateway, stopped, () -> FeatureLevel.BASE, () -> false, new DeletionProgress(), recorder, memory);
     }
 }

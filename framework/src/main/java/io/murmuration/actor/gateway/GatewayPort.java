@@ -20,4 +20,9 @@ public interface GatewayPort {
 
     /** Called on the Machine's thread when a read function or query has thrown. The simulator fails its run. */
     default void readThrew(Throwable thrown) {}
+
+    /** How much the current thread has allocated so far, or a constant if that is unknown. */
+    default long allocatedBytes() {
+        return 0;
+    }
 }

@@ -9,12 +9,16 @@ import io.murmuration.core.apply.entities.TableMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The reads that a Gateway hands to the Machine together. Runs on the Machine's thread. */
 final class ReadBatch implements Reader {
-    /** Results may contain the entities, so they are released after this many bytes of a table on disk. */
+    /** Answers may be large, so they are handed to their callers after this many bytes. */
     private static final long PART_BYTES = 256 << 10;
+
+    /** Smaller parts are not counted, which saves a lone read a second task. */
+    private static final long COUNTED_BYTES_MIN = 8 << 10;
 
     record Numbered(long number, PendingRead read) {}
 
@@ -23,6 +27,11 @@ final class ReadBatch implements Reader {
     private final CompletionDispatcher readers;
     private final GatewayPort gateway;
     private final GatewayMessage done;
+    private final AnswerWindow window;
+
+    /** Hands the rest of the batch to the Machine again. */
+    private final Consumer<ReadBatch> resume;
+
     private @Nullable KeyLookup keys;
 
     ReadBatch(
@@ -30,12 +39,16 @@ final class ReadBatch implements Reader {
             MachineActivity machine,
             CompletionDispatcher readers,
             GatewayPort gateway,
-            GatewayMessage done) {
+            GatewayMessage done,
+            AnswerWindow window,
+            Consumer<ReadBatch> resume) {
         this.reads = reads;
         this.machine = machine;
         this.readers = readers;
         this.gateway = gateway;
         this.done = done;
+        this.window = window;
+        this.resume = resume;
     }
 
     @Override
@@ -47,7 +60,9 @@ final class ReadBatch implements Reader {
     public void read(Object state, long applied) {
         MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
         try {
-            carryOut(state, applied);
+            if (!carryOut(state, applied)) {
+                return;
+            }
         } finally {
             machine.begin(interrupted);
             readers.tell();
@@ -55,15 +70,26 @@ final class ReadBatch implements Reader {
         gateway.tell(done);
     }
 
-    private void carryOut(Object state, long applied) {
+    /** Returns false if the rest must wait. */
+    private boolean carryOut(Object state, long applied) {
         TableMemory memory = TableMemory.of(state);
         while (!reads.isEmpty()) {
+            if (!window.admits(() -> resume.accept(this))) {
+                return false;
+            }
             List<Long> part = new ArrayList<>();
-            long usedMax = memory.usedBytes() + PART_BYTES;
-            while (!reads.isEmpty() && memory.usedBytes() < usedMax) {
+            long usedBefore = memory.usedBytes();
+            long allocatedBefore = gateway.allocatedBytes();
+            long bytes = 0;
+            while (!reads.isEmpty() && bytes < PART_BYTES) {
                 Numbered next = reads.remove();
                 next.read().carryOut(state, keys, applied, readers, gateway);
                 part.add(next.number());
+                // An answer has no size until it is encoded, but it cannot hold more than its query has allocated.
+                bytes = Math.max(memory.usedBytes() - usedBefore, gateway.allocatedBytes() - allocatedBefore);
+            }
+            if (bytes >= COUNTED_BYTES_MIN) {
+                readers.run(window.hold(bytes));
             }
             if (!reads.isEmpty()) {
                 readers.tell();
@@ -71,6 +97,7 @@ final class ReadBatch implements Reader {
                 memory.awaitTurn();
             }
         }
+        return true;
     }
 
     @Override

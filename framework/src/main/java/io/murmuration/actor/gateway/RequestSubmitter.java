@@ -8,6 +8,8 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.RequestInbox;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.actor.memory.MemoryPool;
+import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.metrics.RequestObserver;
 import io.murmuration.codec.cbor.SealedTypes;
@@ -43,12 +45,16 @@ public final class RequestSubmitter {
     /** Caps a timeout, because monotonic times are compared by their difference, which must not overflow. */
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
+    /** What the Gateway and its client add to a request while it is in flight. */
+    private static final long TRACKING_BYTES = 128;
+
     private static final String WHEN_ACTIVE = ", which is active once all members run 0.2.0 or later and"
             + " none holds it back with murmuration.feature-level-max.";
 
     private final String group;
     private final GatewayPort port;
     private final RequestInbox inbox;
+    private final MemoryPool.Account memory;
     private final Set<Class<?>> commands;
     private final Codec codec;
     private final LogEncoder encoder;
@@ -76,6 +82,7 @@ public final class RequestSubmitter {
         this.group = group;
         this.port = handle.gateway();
         this.inbox = new RequestInbox(port::tell, settings.gatewayBytesMax());
+        this.memory = handle.memory().pool(MemoryUse.REQUESTS).open();
         this.commands = Set.copyOf(commands);
         this.codec = codec;
         this.encoder = new LogEncoder(codec);
@@ -310,12 +317,25 @@ public final class RequestSubmitter {
     /** Sends a request to the Gateway. If the Gateway stops before it processes the request, the stage fails. */
     private <T> CompletionStage<T> tell(GatewayMessage.Asked asked) {
         RequestObserver requests = recorderOf(asked);
+        // Waiters have their own part of the budget, and an operator must get through an overload.
+        long bytes = requests == null ? 0 : RequestInbox.size(asked) + TRACKING_BYTES;
         if (requests != null) {
+            if (!memory.admits(bytes) && stopped == null) {
+                return refused(
+                        requests,
+                        new NotAppliedException.Overloaded(
+                                "This request was not sent to group " + group + ". "
+                                        + memory.pool().refuse(),
+                                settings.electionTimeout().dividedBy(10)));
+            }
+            memory.add(bytes);
+            asked.outcome().releaseWith(() -> memory.add(-bytes));
             requests.observe(asked.outcome(), asked.askedAt());
         }
         boolean taken = inbox.offer(asked);
         String why = stopped;
         if (!taken) {
+            memory.add(-bytes);
             return refused(requests, why == null ? overloaded() : closed(why));
         }
         if (why != null) {
@@ -340,6 +360,7 @@ public final class RequestSubmitter {
      */
     private void onStop(String why) {
         stopped = why;
+        memory.close();
         failUnread(why);
     }
 

@@ -48,7 +48,7 @@ final class ResultTranslator {
             caller.fail(new OutcomeUnknownException.ReplyLost(
                     "The command took effect at index " + index + " of group " + group + ", but its reply is no"
                             + " longer retained. Read the state for the result. For a command with a key, raise the"
-                            + " limit in retainingKeys.",
+                            + " limit in retainingKeys, and otherwise the heap.",
                     index));
         } else if (answer.reply() instanceof Reply.Unencodable lost) {
             caller.fail(replyLost(index, "could not be encoded on the leader: " + lost.why()));

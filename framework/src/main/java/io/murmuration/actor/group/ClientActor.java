@@ -9,6 +9,7 @@ import io.murmuration.actor.driver.LookupDriver;
 import io.murmuration.actor.gateway.ActorPort;
 import io.murmuration.actor.gateway.Gateway;
 import io.murmuration.actor.gateway.GatewayHandle;
+import io.murmuration.actor.memory.MemoryExtension;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.transport.InboundRoutes;
@@ -111,7 +112,11 @@ public final class ClientActor implements LookupDriver.Host {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ClientActor actor = new ClientActor(context, timers, group, settings, codec, routes, inbound, search);
             GroupRecorder recorder = NodeMetrics.of(context.getSystem()).newRecorder();
-            started.complete(new GatewayHandle(new ActorPort(actor.gateway), actor.gatewayStopped, recorder));
+            started.complete(new GatewayHandle(
+                    new ActorPort(actor.gateway),
+                    actor.gatewayStopped,
+                    recorder,
+                    MemoryExtension.of(context.getSystem())));
             return actor.begin();
         }));
     }

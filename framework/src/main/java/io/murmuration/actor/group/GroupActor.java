@@ -14,6 +14,7 @@ import io.murmuration.actor.gateway.DeletionProgress;
 import io.murmuration.actor.gateway.Gateway;
 import io.murmuration.actor.gateway.GatewayHandle;
 import io.murmuration.actor.gateway.QueryEvaluator;
+import io.murmuration.actor.memory.MemoryExtension;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.metrics.NodeMetrics;
 import io.murmuration.actor.transport.InboundRoutes;
@@ -99,7 +100,8 @@ public final class GroupActor implements ReplicaLifecycle.Host {
                     supervisor.lifecycle::featureLevel,
                     leads::get,
                     deletion,
-                    recorder));
+                    recorder,
+                    MemoryExtension.of(actor.getSystem())));
             return supervisor.begin();
         }));
     }

@@ -28,6 +28,7 @@ import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.machine.StateMachine;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -108,22 +109,33 @@ record RecoveredState(
     /** Creates what reads and writes a replica's snapshots. */
     static SnapshotCoder coder(
             ActorSystem<?> system, ReplicaContext replica, StateMachine<?> machine, Codec codec, Members founded) {
-        SnapshotCoder coder =
-                SnapshotCoder.of(replica, codec, machine.options(), succession(replica, machine, codec, founded));
-        return machine.options().entities()
-                ? coder.withTables(replica, machine.initial(), codec, NodeTables.of(system))
-                : coder;
+        AtomicReference<@Nullable TableSnapshots> tables = new AtomicReference<>();
+        SnapshotCoder coder = SnapshotCoder.of(
+                replica, codec, machine.options(), succession(replica, machine, codec, founded, tables));
+        if (machine.options().entities()) {
+            coder = coder.withTables(replica, machine.initial(), codec, NodeTables.of(system));
+            tables.set(coder.tables());
+        }
+        return coder;
     }
 
     /** Creates the function that derives the first state of a restored or recovered group. */
-    static <S> BiFunction<SuccessorSnapshot, @Nullable Image<?>, Image<?>> succession(
-            ReplicaContext context, StateMachine<S> machine, Codec codec, Members founded) {
-        return (snapshot, previous) -> Succession.image(
-                new Blueprint<>(
-                        context.group(), context.self(), machine, codec, MachineSettings.DEFAULT.withWatchBytes(0)),
-                InitialStates.unshared(machine.initial(), codec),
-                previous,
-                snapshot,
-                founded);
+    private static <S> BiFunction<SuccessorSnapshot, @Nullable Image<?>, Image<?>> succession(
+            ReplicaContext context,
+            StateMachine<S> machine,
+            Codec codec,
+            Members founded,
+            AtomicReference<@Nullable TableSnapshots> tables) {
+        return (snapshot, previous) -> {
+            S initial = InitialStates.unshared(machine.initial(), codec);
+            TableSnapshots storage = previous == null ? tables.get() : null;
+            return Succession.image(
+                    new Blueprint<>(
+                            context.group(), context.self(), machine, codec, MachineSettings.DEFAULT.withWatchBytes(0)),
+                    storage == null ? initial : storage.initial(initial),
+                    previous,
+                    snapshot,
+                    founded);
+        };
     }
 }

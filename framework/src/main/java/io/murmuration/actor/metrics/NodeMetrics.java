@@ -2,6 +2,9 @@ package io.murmuration.actor.metrics;
 
 import com.typesafe.config.Config;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.murmuration.actor.memory.MemoryExtension;
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.actor.memory.NodeMemory;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +48,7 @@ public final class NodeMetrics implements Extension {
     private final Map<String, GroupProbe> probes = new ConcurrentHashMap<>();
     private final Map<MeterRegistry, BoundRegistry> registries = new ConcurrentHashMap<>();
     private final Sampler sampler;
+    private final NodeMemory memory;
     private final AtomicInteger waiters = new AtomicInteger();
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, daemon("murmuration-metrics"));
@@ -68,6 +72,7 @@ public final class NodeMetrics implements Extension {
                 || config.getString("murmuration.snapshot-plugin").equals("murmuration.snapshot-store");
         StorageProbe storage =
                 embedded && recorder.enabled ? new StorageProbe(system, recorder.fsyncs, diskThread()) : null;
+        memory = MemoryExtension.of(system);
         sampler = new Sampler(probes.values(), storage, groupsMax);
         system.classicSystem().registerOnTermination(this::close);
     }
@@ -179,6 +184,11 @@ public final class NodeMetrics implements Extension {
         try {
             GaugeValues gauges = sampler.sample();
             gauges.add(Metric.WAITERS, waiters.get());
+            gauges.add(Metric.MEMORY_BUDGET_BYTES, (double) memory.bytesMax());
+            for (MemoryUse use : MemoryUse.values()) {
+                gauges.add(Metric.MEMORY_USED_BYTES, (double) memory.pool(use).held(), "use", Metric.label(use));
+                gauges.add(Metric.MEMORY_LIMIT_BYTES, (double) memory.pool(use).limit(), "use", Metric.label(use));
+            }
             Map<GaugeValues.Series, Double> values = gauges.asMap();
             for (BoundRegistry registry : registries.values()) {
                 try {

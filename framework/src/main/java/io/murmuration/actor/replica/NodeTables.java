@@ -3,6 +3,8 @@ package io.murmuration.actor.replica;
 import com.typesafe.config.Config;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.driver.EntityScans;
+import io.murmuration.actor.memory.MemoryExtension;
+import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.TableDirectory;
 import io.murmuration.actor.table.TableEngine;
@@ -68,7 +70,9 @@ public final class NodeTables implements Extension {
                     MEMORY + " is " + bytes + "; it must be at least 1 MiB, or 0 to derive it from the heap.");
         }
         long heapBytes = Math.min(bytes / 4, Runtime.getRuntime().maxMemory() / 8);
-        changes = storage.equals("disk") ? new ChangesBudget(heapBytes) : null;
+        changes = storage.equals("disk")
+                ? ChangesBudget.within(MemoryExtension.of(system).pool(MemoryUse.TABLES), heapBytes)
+                : null;
         engineBytes = bytes - heapBytes;
 
         // Pekko runs the later callback first, so the tables are closed before the directory is unlocked.

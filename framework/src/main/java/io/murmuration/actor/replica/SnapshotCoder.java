@@ -112,7 +112,8 @@ public record SnapshotCoder(
         TableSnapshots snapshots = new TableSnapshots(
                 new TableSnapshots.Settings(initial, codec, node.changes(), bytesMax, node.keyBytes(), progress),
                 heads,
-                node.filesOf(replica.group(), replica.settings()));
+                node.filesOf(replica.group(), replica.settings()),
+                replica.memory().node().heap());
         return new SnapshotCoder(encode, decode, bytesMax, immutable, succeed, snapshots);
     }
 

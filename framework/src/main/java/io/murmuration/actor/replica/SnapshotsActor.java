@@ -231,7 +231,11 @@ public final class SnapshotsActor {
                 LinkWindows links =
                         NodeLinkWindows.of(Adapter.toTyped(getContext().getSystem()));
                 driver = new SnapshotsDriver(
-                        context.replica(), new Snapshots(context.self(), settings, newest, links), host, this);
+                        context.replica(),
+                        new Snapshots(context.self(), settings, newest, links),
+                        host,
+                        this,
+                        context.memory().node());
                 TableSnapshots tables = coder.tables();
                 if (tables != null) {
                     driver.useTables(
@@ -250,6 +254,9 @@ public final class SnapshotsActor {
 
         @Override
         public void postStop() throws Exception {
+            if (driver != null) {
+                driver.stop();
+            }
             TableSnapshots tables = coder.tables();
             if (tables != null) {
                 threads.execute(tables::close);

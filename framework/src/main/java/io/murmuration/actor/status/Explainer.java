@@ -11,6 +11,7 @@ import io.murmuration.ReplicaRole;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.TableView;
+import io.murmuration.actor.memory.MemoryView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.Health;
 import io.murmuration.core.election.Heard;
@@ -41,6 +42,9 @@ public final class Explainer {
     static final long BEHIND_ENTRIES = FollowerExplainer.BEHIND_ENTRIES;
     /** For how many T a refusal is reported. The refused clients retry within that time. */
     static final long REFUSED_TIMEOUTS = 10;
+
+    private static final String WAITS_FOR_MEMORY = "the replica waits for memory that changed entities take until they"
+            + " are committed and written. Check the disk and this node's other groups, or raise the heap.";
 
     private final StatusReplies replies;
     private final List<Finding> findings = new ArrayList<>();
@@ -99,6 +103,7 @@ public final class Explainer {
         report(Kind.OTHER_GROUP, replies.notices().otherGroups());
         machine();
         managed();
+        memory().shortages().forEach(cause -> own(Kind.MEMORY_FULL, cause));
         SnapshotsView snapshots = replies.snapshots();
         if (snapshots != null && snapshots.incoming() != null) {
             incomingSnapshot(snapshots.incoming());
@@ -167,6 +172,11 @@ public final class Explainer {
         TableView table = machine.table();
         if (!machine.hasState()) {
             own(Kind.NOT_APPLIED, replies.whyNoState() + restartNotice());
+        } else if (memory().waits() && waits > 0 && election.health().fold() >= replies.timeoutNanos()) {
+            own(
+                    Kind.NOT_APPLIED,
+                    "This node has applied nothing after index " + applied + " for "
+                            + seconds(election.health().fold()) + ": " + WAITS_FOR_MEMORY);
         } else if (table != null && table.full() && machine.paused()) {
             // Each wait may be short, while the gap grows from one to the next.
             if (waits >= BEHIND_ENTRIES || (waits > 0 && election.health().fold() >= replies.timeoutNanos())) {
@@ -206,6 +216,11 @@ public final class Explainer {
                             TableExplainer.slowFolds(table),
                             table == null ? "" : restartNotice()));
         }
+    }
+
+    private MemoryView memory() {
+        StatusPart.OfMachine machine = replies.machine();
+        return machine == null ? MemoryView.NONE : machine.memory();
     }
 
     private String unlessStarved(String cause) {
@@ -330,6 +345,8 @@ public final class Explainer {
                             + "). Reduce the load, and run explain on the leader.");
         } else if (gateway.leader() == null) {
             group(Kind.NOT_ANSWERED, waiting + "no leader is known to send it to (last refusal: " + last + ").");
+        } else if (memory().waits()) {
+            group(Kind.NOT_ANSWERED, waiting + WAITS_FOR_MEMORY);
         } else if (queuesForDryRuns()) {
             group(
                     Kind.NOT_ANSWERED,
@@ -458,7 +475,7 @@ public final class Explainer {
                         log.last().index(),
                         log.commit(),
                         machine == null ? "an unknown index" : String.format(Locale.ROOT, "%,d", machine.applied()),
-                        TableExplainer.size(replies.table()) + activation(log.leading()));
+                        TableExplainer.size(replies.table()) + memory().summary() + activation(log.leading()));
     }
 
     /** Not a finding: an upgrade may be in progress, or an operator may hold the activation back. */

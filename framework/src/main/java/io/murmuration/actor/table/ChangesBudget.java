@@ -1,5 +1,8 @@
 package io.murmuration.actor.table;
 
+import io.murmuration.actor.memory.MemoryPool;
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
@@ -14,6 +17,7 @@ public final class ChangesBudget {
     private static final Duration TURN_MAX = Duration.ofSeconds(2);
 
     private final long bytes;
+    private final MemoryPool pool;
     private final AtomicInteger replicas = new AtomicInteger();
     private final DecodeTurns turns;
     private final ExcessPool changesExcess;
@@ -25,10 +29,21 @@ public final class ChangesBudget {
 
     /** Replicas wait once they together exceed their shares by {@code excessBytes}, for either use. */
     public ChangesBudget(long bytes, long excessBytes) {
+        this(bytes, excessBytes, bytes, NodeMemory.unlimited().pool(MemoryUse.TABLES));
+    }
+
+    private ChangesBudget(long bytes, long excessBytes, long decodedBytes, MemoryPool pool) {
         this.bytes = bytes;
-        this.turns = new DecodeTurns(bytes, TURN_MAX);
+        this.pool = pool;
+        this.turns = new DecodeTurns(decodedBytes, TURN_MAX);
         this.changesExcess = new ExcessPool(excessBytes, turns::expectedBytes);
         this.dryRunsExcess = new ExcessPool(excessBytes, turns::expectedBytes);
+    }
+
+    /** Changes get up to half of the pool, dry runs a quarter, and decoded entities and the excess an eighth each. */
+    public static ChangesBudget within(MemoryPool pool, long bytesMax) {
+        long bytes = Math.min(bytesMax, pool.limit() / 2);
+        return new ChangesBudget(bytes, bytes / 8, Math.min(bytes, pool.limit() / 8), pool);
     }
 
     Share join() {
@@ -50,7 +65,7 @@ public final class ChangesBudget {
 
         /** Half of the share. The other half takes new changes while a snapshot writes these. */
         long snapshotBytes() {
-            return Math.max(1, bytes / (2L * Math.max(1, replicas.get())));
+            return Math.max(1, Math.min(bytes, pool.limit() / 2) / (2L * Math.max(1, replicas.get())));
         }
 
         int replicaCount() {
@@ -100,6 +115,10 @@ public final class ChangesBudget {
 
         @Override
         public long expireOthers(long now) {
+            if (pool.isFull()) {
+                // If the disk hangs, every replica in turn would otherwise add an entity of any size.
+                return Deadline.after(now, ExcessPool.PATIENCE_NANOS);
+            }
             return Deadline.earlier(changes.expireOthers(now), dryRuns.expireOthers(now));
         }
 

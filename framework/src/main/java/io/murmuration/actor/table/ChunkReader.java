@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 
 /**
  * Reads the chunks of a {@link TableExport} for the nodes that download it. An export can only be read in order, so
@@ -27,7 +28,12 @@ public final class ChunkReader implements AutoCloseable {
     private final Map<String, Position> positions = new LinkedHashMap<>(4, 0.75f, true);
 
     /** Takes over the export. */
-    public ChunkReader(TableExport export) {
+    private final LongSupplier keptBytesMax;
+
+    private volatile long keptBytes;
+
+    public ChunkReader(TableExport export, LongSupplier keptBytesMax) {
+        this.keptBytesMax = keptBytesMax;
         this.export = export;
     }
 
@@ -70,7 +76,12 @@ public final class ChunkReader implements AutoCloseable {
         return first;
     }
 
-    private static byte[] next(Position position, int length) {
+    /** The size of the chunks that it keeps for repeated requests. Any thread may call it. */
+    public long keptBytes() {
+        return keptBytes;
+    }
+
+    private byte[] next(Position position, int length) {
         long offset = position.stream().position();
         byte[] chunk = position.stream().next(length);
         if (chunk.length < length) {
@@ -80,6 +91,14 @@ public final class ChunkReader implements AutoCloseable {
         if (position.kept().size() > KEPT_CHUNKS) {
             position.kept().pollFirstEntry();
         }
+        long bytes = positions.values().stream()
+                .flatMap(each -> each.kept().values().stream())
+                .mapToLong(kept -> kept.length)
+                .sum();
+        while (bytes > keptBytesMax.getAsLong() && position.kept().size() > 1) {
+            bytes -= position.kept().pollFirstEntry().getValue().length;
+        }
+        keptBytes = bytes;
         return chunk;
     }
 

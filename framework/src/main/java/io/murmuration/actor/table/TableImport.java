@@ -33,6 +33,7 @@ public final class TableImport {
     public void add(Blocks chunk) {
         if (reader != null) {
             reader.feed(chunk);
+            table.pauseImport();
             Blocks head = headChecked ? null : reader.head();
             if (head != null) {
                 snapshots.requireReadable(head);

@@ -1,5 +1,6 @@
 package io.murmuration.actor.table;
 
+import io.murmuration.actor.memory.Heap;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Blocks;
@@ -57,6 +58,7 @@ public final class TableSnapshots implements AutoCloseable {
     private final Settings settings;
     private final Heads heads;
     private final TableFiles files;
+    private final Heap heap;
     private final Sources sources;
     private final EntityState<?> entities;
     private final RowTable empty;
@@ -67,7 +69,8 @@ public final class TableSnapshots implements AutoCloseable {
 
     private boolean closed;
 
-    public TableSnapshots(Settings settings, Heads heads, TableFiles files) {
+    public TableSnapshots(Settings settings, Heads heads, TableFiles files, Heap heap) {
+        this.heap = heap;
         this.settings = settings;
         this.heads = heads;
         this.files = files;
@@ -88,7 +91,9 @@ public final class TableSnapshots implements AutoCloseable {
     /** Returns a state that began without a snapshot, with its table where this replica keeps it. */
     public <S> S initial(S state) {
         S encoded = RowTable.encoding(state, settings.codec());
-        return isOnDisk() ? tableOf(encoded).movedTo(newTable()).placedIn(encoded) : encoded;
+        return isOnDisk() && tableOf(encoded).backing() == null
+                ? tableOf(encoded).movedTo(newTable()).placedIn(encoded)
+                : encoded;
     }
 
     /** Returns the bytes for the snapshot store. */
@@ -109,7 +114,13 @@ public final class TableSnapshots implements AutoCloseable {
                                 + "); raise that on all nodes, or set murmuration.entities.storage = disk",
                         null);
             }
-            return writer.rest(settings.bytesMax());
+            // One at a time, so that two snapshots do not count on the same room.
+            synchronized (heap) {
+                if (!heap.fits(writer.size(), Heap.SNAPSHOT_SPARE_PERCENT)) {
+                    throw new Codec.CodecException("the heap has no room for its " + writer.size() + " bytes", null);
+                }
+                return writer.rest(settings.bytesMax());
+            }
         }
         long index = image.last().index();
         return envelope.withSource(sources.add(index, () -> disk.checkpoint(index)))
@@ -156,7 +167,7 @@ public final class TableSnapshots implements AutoCloseable {
     private RowTable load(Blocks snapshot, TableEnvelope envelope, long index, @Nullable WorkingTable disk) {
         String source = envelope.source();
         if (disk == null) {
-            HeapRows rows = new HeapRows(envelope, settings.bytesMax());
+            HeapRows rows = new HeapRows(envelope, settings.bytesMax(), heap);
             read(snapshot, envelope, index, rows);
             return empty.holding(rows.nodes(), envelope.rowBytes());
         }
@@ -221,12 +232,22 @@ public final class TableSnapshots implements AutoCloseable {
     TableImport.Result finishImport(TableEnvelope envelope, WorkingTable disk) {
         // The entries of a successor are folded while its head is decoded, and must find every row.
         disk.endImport();
-        long[] rowsIndex = new long[1];
-        Image<?> image = heads.decode(envelope.head(), head -> {
-            rowsIndex[0] = head.last().index();
-            return completed(head, empty.over(disk, envelope.rows(), envelope.rowBytes()));
-        });
-        String source = sources.add(image.last().index(), () -> disk.checkpoint(rowsIndex[0]));
+        // Those entries may also write rows, so the checkpoint comes first. Until its index is known, it is kept.
+        String[] checkpoint = {""};
+        Image<?> image;
+        try {
+            image = heads.decode(envelope.head(), head -> {
+                checkpoint[0] = sources.add(
+                        Long.MAX_VALUE, () -> disk.checkpoint(head.last().index()));
+                return completed(head, empty.over(disk, envelope.rows(), envelope.rowBytes()));
+            });
+        } catch (RuntimeException | Error failure) {
+            if (!checkpoint[0].isEmpty()) {
+                sources.delete(checkpoint[0]);
+            }
+            throw failure;
+        }
+        String source = sources.add(image.last().index(), () -> checkpoint[0]);
         return new TableImport.Result(image, envelope.withSource(source).toBlocks());
     }
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkingTable implements Backing {
     private static final int BATCH_BYTES = 1 << 20;
+    private static final int IDLE_BATCH_BYTES = 16 << 10;
 
     private final TableFiles files;
     private final ChangesBudget.Share budget;
@@ -57,6 +58,13 @@ final class WorkingTable implements Backing {
         batch.add(row);
         batchBytes += row.key().length + row.value().length;
         if (batchBytes >= BATCH_BYTES) {
+            writeBatch();
+        }
+    }
+
+    /** Called before an import waits for its next chunk, because many groups may wait at once. */
+    void pauseImport() {
+        if (batchBytes >= IDLE_BATCH_BYTES) {
             writeBatch();
         }
     }

@@ -64,16 +64,22 @@ final class Answers {
         private final Encoded encodedQuery;
         private final WaitDriver.Evaluator evaluator;
         private @Nullable Query<?> query;
-        private Answer.@Nullable Value last;
+        private volatile Answer.@Nullable Value last;
 
         /** The value of {@link #last}, which no fold can modify. */
-        private @Nullable Object lastReply;
+        private volatile @Nullable Object lastReply;
 
         private volatile boolean running;
 
         Reader(Encoded encodedQuery, WaitDriver.Evaluator evaluator) {
             this.encodedQuery = encodedQuery;
             this.evaluator = evaluator;
+        }
+
+        @Override
+        public void forget() {
+            last = null;
+            lastReply = null;
         }
 
         @Override
@@ -89,13 +95,14 @@ final class Answers {
                     query = (Query<?>) codec.decode(encodedQuery);
                 }
                 Object reply = evaluator.answer(state, index, query);
-                if (last == null || !reply.equals(lastReply)) {
+                Answer.Value next = last;
+                if (next == null || !reply.equals(lastReply)) {
                     Encoded encoded = codec.encode(reply);
-                    Answer.Value next = value(reply, encoded, AnswerVersion.of(reply, encoded, codec));
+                    next = value(reply, encoded, AnswerVersion.of(reply, encoded, codec));
                     lastReply = owned(next);
                     last = next;
                 }
-                return last;
+                return next;
             } catch (TableFailed disk) {
                 throw disk; // the replica stops, and other members answer
             } catch (NotAppliedException.QueryFailed failed) {

@@ -4,6 +4,7 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.ClientDriver;
+import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Failure;
@@ -98,7 +99,8 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
             Codec codec,
             @Nullable Evaluator evaluator,
             int replyBytesMax,
-            WaitBudget budget) {}
+            WaitBudget budget,
+            MemoryPool memory) {}
 
     private final Context context;
     private final WaitSettings settings;
@@ -107,6 +109,7 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
     private final Host host;
     private final Answers answers;
     private final Waiters core;
+    private final MemoryPool.Account memory;
     private final AtomicLong costNanos = new AtomicLong();
     private boolean replicaUp;
     private boolean forwards;
@@ -129,6 +132,7 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
         this.requests = requests;
         this.host = host;
         this.answers = new Answers(context.group(), context.codec());
+        this.memory = context.memory().open();
         this.core = new Waiters(settings, this);
         requests.observeWith(this);
     }
@@ -172,6 +176,8 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
         closed = true;
         host.cancelTimer();
         core.close("Group " + context.group() + " no longer serves waiters on this node: " + why);
+        memory.set(0);
+        memory.close();
     }
 
     // ---- from the client's driver
@@ -316,6 +322,19 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
     @Override
     public void release() {
         context.budget().release();
+    }
+
+    @Override
+    public void holds(long bytes) {
+        memory.set(closed ? 0 : bytes);
+    }
+
+    @Override
+    public @Nullable String whyNoRoom(long bytes) {
+        return memory.admits(bytes)
+                ? null
+                : "A wait for a query of group " + group() + " was refused. "
+                        + memory.pool().refuse();
     }
 
     @Override

@@ -73,6 +73,7 @@ public final class AppliedState<S> {
     private boolean movesToRows = true;
     private long refusesKeysBeyond;
     private SentCommands sent = SentCommands.UNCHECKED;
+    private @Nullable GrowthCheck growth;
     private long ticks;
     private long resumes;
     private long unusedResumes;
@@ -202,8 +203,15 @@ public final class AppliedState<S> {
         return results != null && results.isChecking();
     }
 
-    Sessions sessions() {
+    public Sessions sessions() {
         return sessions;
+    }
+
+    /** Evicts cached replies on this node alone, unless their size still decides which commands are applied. */
+    public void evictReplies(long bytesMax) {
+        if (holdsTimers()) {
+            sessions.evictReplies(bytesMax);
+        }
     }
 
     WatchHistory history() {
@@ -268,6 +276,11 @@ public final class AppliedState<S> {
     public void keepResultsIn(AppliedState<?> committed, boolean immutable) {
         original = committed;
         shareable = immutable;
+    }
+
+    /** Makes {@link #fold} throw {@link GrowthCheck.NoRoom}. Only a dry run may do that. */
+    public void limitGrowth(GrowthCheck check) {
+        growth = check;
     }
 
     public KeptFolds kept() {
@@ -424,6 +437,9 @@ public final class AppliedState<S> {
             return reuse(id, now, known, answers);
         }
         Folded<S> folded = folded(id, now, command);
+        if (growth != null) {
+            growth.admit(this, folded.result().state(), folded.actions());
+        }
         sent.requireDeliverable(folded.actions(), codec);
         return commit(id, now, admitted(folded), answers, () -> {});
     }

@@ -88,4 +88,8 @@ public final class KeptFolds {
     public long earlierBytes() {
         return folds.isEmpty() ? 0 : bytes - folds.getLast().bytes();
     }
+
+    public long bytes() {
+        return bytes;
+    }
 }

@@ -39,6 +39,9 @@ public final class Machine<S> {
     /** A slice or a dry run also ends when it has read and written this much of a table on disk. */
     public static final long SLICE_ROW_BYTES = 4 << 20;
 
+    /** A slice also ends when it has added this much to the heap, so that the node can count it. */
+    private static final long SLICE_HEAP_BYTES = 2 << 20;
+
     private static final long NOT_PAUSED = -1;
 
     private final String group;
@@ -61,6 +64,7 @@ public final class Machine<S> {
     private boolean waitsForNode;
 
     private long readsFrom;
+    private long shrunkAt;
 
     private final PendingReads reads;
 
@@ -379,6 +383,19 @@ public final class Machine<S> {
         return table == null ? 0 : table.excessBytes();
     }
 
+    /** Releases what a table on disk holds beyond a share that has shrunk, which may take a snapshot. */
+    public List<Effect> shrinkTable() {
+        appliedState.trimTable();
+        RowTable table = appliedState.table();
+        if (table == null || !table.isFull() || shrunkAt == applied().index()) {
+            return List.of();
+        }
+        // Once at each index, because a snapshot that has failed would fail again.
+        shrunkAt = applied().index();
+        checkTable();
+        return takeIfDue(new ArrayList<>(1));
+    }
+
     /** No snapshot may be taken before a replay is checked, but a start discards rows that have no checkpoint. */
     private void writeUncheckedChanges() {
         RowTable table = appliedState.isUnchecked() ? appliedState.table() : null;
@@ -547,9 +564,10 @@ public final class Machine<S> {
     private @Nullable RuntimeException foldSlice(ReplyBatcher answers, List<Effect> notices) {
         TableMemory memory = TableMemory.of(state());
         long usedMax = memory.usedBytes() + SLICE_ROW_BYTES;
+        long addedMax = addedBytes() + SLICE_HEAP_BYTES;
         for (int count = 0; count < SLICE_ENTRIES && memory.usedBytes() < usedMax; count++) {
             Pending next = backlog.peek();
-            if (next == null || waitsForCopy()) {
+            if (next == null || waitsForCopy() || addedBytes() > addedMax) {
                 return null;
             }
             if (!(next.entry().payload() instanceof Payload.NoOp) && !memory.admits(TableMemory.Use.CHANGES)) {
@@ -583,6 +601,10 @@ public final class Machine<S> {
             }
         }
         return null;
+    }
+
+    private long addedBytes() {
+        return HeapData.of(appliedState) + sessions().rememberedBytes();
     }
 
     private @Nullable Diverged compare(List<Effect> notices) {

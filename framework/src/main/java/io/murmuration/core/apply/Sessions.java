@@ -51,6 +51,8 @@ public final class Sessions {
     /** The part of the byte limit that allows one outcome. Replay depends on it: never change it. */
     private static final int BYTES_PER_OUTCOME = 256;
 
+    private static final int SESSION_BYTES = 384;
+
     private final Bounds bounds;
     private final long idleMillis;
     /** Ordered by last use, least recently used first. */
@@ -74,6 +76,7 @@ public final class Sessions {
     private long bytes;
     private long outcomes;
     private boolean forgetsBySize;
+    private long rememberedBytes;
     private long nowMillis;
 
     /** An empty table with the bounds of this version. */
@@ -251,6 +254,7 @@ public final class Sessions {
         int added = holder != null ? holder.outcomes.add(outcome) : 0;
         if (added > 0) {
             bytes += added;
+            rememberedBytes += added;
             outcomes++;
             shrink();
         }
@@ -329,6 +333,31 @@ public final class Sessions {
         return used;
     }
 
+    /** The part of {@link #bytes} that the replies themselves take. */
+    public long replyBytes() {
+        return bytes - outcomes * ReplyCache.OVERHEAD;
+    }
+
+    /** The heap that no eviction frees. */
+    public long overheadBytes() {
+        return outcomes * ReplyCache.OVERHEAD + (long) SESSION_BYTES * open.size();
+    }
+
+    /** The size of all outcomes that this instance has ever cached. */
+    public long rememberedBytes() {
+        return rememberedBytes;
+    }
+
+    /** Replaces replies by placeholders, least recently used first, until the rest is within a size. */
+    void evictReplies(long bytesMax) {
+        for (Session each : open.values()) {
+            if (replyBytes() <= bytesMax) {
+                return;
+            }
+            bytes -= each.outcomes.evictReplies(replyBytes() - bytesMax);
+        }
+    }
+
     private void shrink() {
         while (open.size() > bounds.sessions()) {
             dropEldest();
@@ -358,7 +387,7 @@ public final class Sessions {
                 return;
             }
             if (resource == Resource.REPLY_BYTES) {
-                bytes -= each.outcomes.evictReplies();
+                bytes -= each.outcomes.evictReplies(Long.MAX_VALUE);
             } else {
                 forgetBelow(each, each.outcomes.highest() + 1);
             }

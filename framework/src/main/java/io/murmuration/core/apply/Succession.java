@@ -1,16 +1,20 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the first state of a restored or recovered group from its predecessor's snapshot and log. */
 public final class Succession {
+    private static final long REPLY_BYTES_MAX = 1 << 20;
+
     private Succession() {}
 
     /**
@@ -43,6 +47,7 @@ public final class Succession {
                         + entry.id() + " after " + state.applied() + ".");
             }
             state.fold(entry, null);
+            release(state);
         }
         RestorePoint start = snapshot.start();
         return new Image<>(
@@ -54,5 +59,17 @@ public final class Succession {
                 Sessions.Table.EMPTY,
                 state.state(),
                 state.managed().copy());
+    }
+
+    /** No snapshot writes the changes of this replay, and no caller asks for its replies. */
+    private static void release(AppliedState<?> state) {
+        RowTable table = state.table();
+        if (table != null && table.isFull()) {
+            Objects.requireNonNull(table.backing()).write(table);
+            state.trimTable();
+        }
+        if (state.sessions().replyBytes() > REPLY_BYTES_MAX) {
+            state.evictReplies(0);
+        }
     }
 }

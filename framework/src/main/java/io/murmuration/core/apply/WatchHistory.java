@@ -36,6 +36,9 @@ final class WatchHistory {
      */
     private static final int NUMBERS = 8;
 
+    /** Without a watcher, the history has no minimum, which many groups could not afford. */
+    private boolean watched;
+
     private final Codec codec;
     private final UUID group;
     private final long settingsMax;
@@ -70,7 +73,7 @@ final class WatchHistory {
 
     /** Changes the size limit. It never exceeds the configured limit, and otherwise leaves room for one command. */
     void keep(long most) {
-        bytesMax = Math.min(settingsMax, Math.max(LEAST, most));
+        bytesMax = Math.min(settingsMax, Math.max(watched ? LEAST : 1, most));
         while (bytes > bytesMax) {
             drop();
         }
@@ -79,6 +82,11 @@ final class WatchHistory {
         if (enough <= commands.length / 4) {
             resize(enough);
         }
+    }
+
+    void markWatched() {
+        watched = true;
+        bytesMax = Math.min(settingsMax, Math.max(LEAST, bytesMax));
     }
 
     /** Sets the machine version of the commands that follow. */

@@ -60,6 +60,7 @@ public final class Watches {
      * @param question the request, which replaces any earlier one of the same watcher
      */
     public List<Effect> ask(Question question) {
+        appliedState.history().markWatched();
         waiting.remove(question.watcher());
         Told told = hasState ? answer(question) : null;
         if (told != null) {

@@ -371,8 +371,7 @@ final class Leader {
      */
     void flush(long now) {
         while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin(now)) {
-            if (!state.settings().capabilities().dryRuns()
-                    || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
+            if (!state.dryRuns() || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
                 append(takeBatch(Integer.MAX_VALUE), now);
             } else if (dryRun.isWaiting()) {
                 return;

@@ -11,6 +11,11 @@ final class LogLimits {
     /** The minimum limit. A log with less could not accept a single message. */
     private static final long LEAST = 1 << 20;
 
+    /**
+     * The minimum for entries that wait for the disk or the fold. It fits one message, and many groups can afford it.
+     */
+    private static final long WAITING_BYTES_MIN = 256 << 10;
+
     /** The first entries of a new group stay in the heap, because its leader inspects them. */
     private static final long CACHE_BYTES_MIN = 2 << 10;
 
@@ -106,6 +111,12 @@ final class LogLimits {
                 mayOutgrowHeap() ? state.applied() : snapshot,
                 state.durability().durable());
         return new LogView.Usage(tail.bytesAfter(settled) + added, bytesMax(), heapLimit())
+                .orFuller(new LogView.Usage(
+                        tail.bytesAfter(Math.min(
+                                        state.applied(), state.durability().durable()))
+                                + added,
+                        waitingBytesMax(),
+                        heapLimit()))
                 .orFuller(new LogView.Usage(tail.bytesAfter(snapshot) + added, diskBytesMax, LogView.Limit.DISK))
                 .orFuller(new LogView.Usage(tail.indexBytesAfter(snapshot), indexBytesMax(), heapLimit()));
     }
@@ -119,8 +130,13 @@ final class LogLimits {
         long unapplied = tail.bytesAfter(state.applied());
         return (mayOutgrowHeap() ? unapplied : tail.bytes()) + added
                         <= 2 * state.settings().logBytesMax()
+                && tail.bytesAfter(state.durability().durable()) <= waitingBytesMax()
                 && (tail.bytes() - unapplied) / 2 <= diskBytesMax
                 && tail.indexBytesAfter(0) <= bytesMax();
+    }
+
+    private long waitingBytesMax() {
+        return strict ? Math.max(WAITING_BYTES_MIN, share) : Long.MAX_VALUE;
     }
 
     private long indexBytesMax() {

@@ -37,6 +37,7 @@ final class LogState {
     private final LogMemoryPolicy memoryPolicy = new LogMemoryPolicy(this);
     private List<Effect> effects = new ArrayList<>();
     private long commit;
+    private boolean dryRunsRequired;
     private boolean leading;
     private boolean mayStand;
     private boolean wasMember;
@@ -338,5 +339,13 @@ final class LogState {
 
     private boolean standing() {
         return members.inForce().votes(self) || decidedMembers().votes(self);
+    }
+
+    void requireDryRuns() {
+        dryRunsRequired = true;
+    }
+
+    boolean dryRuns() {
+        return dryRunsRequired || settings.capabilities().dryRuns();
     }
 }

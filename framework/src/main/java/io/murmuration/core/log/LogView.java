@@ -43,7 +43,7 @@ public record LogView(
     /** A limit of the log's size. */
     public enum Limit {
         HEAP("murmuration.log-bytes-max"),
-        NODE_HEAP("its share of murmuration.all-groups-bytes-max"),
+        NODE_HEAP("its share of murmuration.heap-bytes-max or all-groups-bytes-max"),
         DISK("its share of murmuration.log-disk-bytes-max");
 
         private final String setting;

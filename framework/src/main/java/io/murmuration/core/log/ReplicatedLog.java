@@ -438,6 +438,11 @@ public final class ReplicatedLog {
         return state.tail().memoryBytes() + state.evictedHeapBytes();
     }
 
+    /** {@return the size of the proposals that are not in the log yet} */
+    public long queuedBytes() {
+        return proposals.queueBytes();
+    }
+
     /** {@return the limit of {@link #bytes}, as far as entries are committed and durable} */
     public long bytesMax() {
         return state.limits().heapBytes();
@@ -456,6 +461,11 @@ public final class ReplicatedLog {
     /** {@return the id of the entry at an index from {@link #base} to {@link #last}} */
     public EntryId id(long index) {
         return state.tail().id(index);
+    }
+
+    /** Makes a leader fold commands in a dry run, even if its machine needs none. */
+    public void requireDryRuns() {
+        state.requireDryRuns();
     }
 
     /** {@return access to the configuration and membership changes} */

@@ -51,6 +51,7 @@ final class ChunkRequests {
     private int window = 1;
 
     private long probes;
+    private long pieceBytesMax = Long.MAX_VALUE;
     private @Nullable Probe oldestProbe;
     /** When it last sent anything or received a chunk. */
     private long activeAt;
@@ -73,7 +74,7 @@ final class ChunkRequests {
         if (!awaitsHolder()) {
             request(
                     received,
-                    Math.min(held.size(), written + 2L * SnapshotDownload.WINDOW_MAX * chunkBytes),
+                    Math.min(held.size(), written + 2L * SnapshotDownload.WINDOW_MAX * pieceBytes()),
                     pulls,
                     now);
         }
@@ -83,6 +84,15 @@ final class ChunkRequests {
             probe(pulls, now);
         }
         return pulls;
+    }
+
+    /** Limits what is requested and not yet written, by asking for smaller pieces. */
+    void limit(long bytes) {
+        pieceBytesMax = Math.max(LinkWindow.PIECE_BYTES_MIN, bytes / (2 * SnapshotDownload.WINDOW_MAX));
+    }
+
+    private long pieceBytes() {
+        return Math.min(chunkBytes, pieceBytesMax);
     }
 
     /** A whole chunk could block a slow link, so a first probe finds out whether the holder sends less. */
@@ -96,7 +106,7 @@ final class ChunkRequests {
         for (int count = 0; count < window && offset < end; count++) {
             Request request = requests.get(offset);
             if (request == null) {
-                long length = sized ? Math.min(chunkBytes, link.pieceBytes(timeout, now)) : chunkBytes;
+                long length = sized ? Math.min(pieceBytes(), link.pieceBytes(timeout, now)) : chunkBytes;
                 request = new Request((int) Math.min(length, held.size() - offset));
             }
             if (request.position == 0 && !request.answered) {

@@ -99,7 +99,8 @@ final class SnapshotDownload {
     }
 
     /** Returns the requests and probes to send now. */
-    List<SnapshotPull> ask(long now) {
+    List<SnapshotPull> ask(long bufferBytes, long now) {
+        requests.limit(bufferBytes);
         return requests.ask(received, written, now);
     }
 

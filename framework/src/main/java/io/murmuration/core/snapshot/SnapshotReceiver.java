@@ -34,6 +34,7 @@ final class SnapshotReceiver {
     private final EffectBuffer out;
     private final LinkWindows links;
     private @Nullable SnapshotDownload download;
+    private long bufferBytes = Long.MAX_VALUE;
     private @Nullable SnapshotId refused;
     private long refusedUntil;
     /** The number of the latest download. */
@@ -285,7 +286,7 @@ final class SnapshotReceiver {
     }
 
     private void ask(SnapshotDownload current, long now) {
-        for (SnapshotPull pull : current.ask(now)) {
+        for (SnapshotPull pull : current.ask(bufferBytes, now)) {
             out.emit(new Effect.Send(current.id().holder().node(), pull));
         }
     }
@@ -301,5 +302,9 @@ final class SnapshotReceiver {
         refused = id;
         refusedUntil = Deadline.after(now, settings.timeouts(REFUSED_TIMEOUTS));
         out.warn(why);
+    }
+
+    void limitBuffer(long bytes) {
+        bufferBytes = bytes;
     }
 }

@@ -273,6 +273,11 @@ public final class Snapshots {
         return receiver.downloads(download);
     }
 
+    /** Limits the bytes of a download that are on their way or wait for the disk. */
+    public void limitBuffer(long bytes) {
+        receiver.limitBuffer(bytes);
+    }
+
     /**
      * A chunk of {@link Effect.Import} has been written.
      *

@@ -1,6 +1,7 @@
 package io.murmuration.core.wait;
 
 import io.murmuration.core.model.Encoded;
+import org.jspecify.annotations.Nullable;
 
 /** Performs what {@link Waiters} decides. No method calls the core before it has returned. */
 public interface Port {
@@ -12,6 +13,14 @@ public interface Port {
 
     /** Returns a place. */
     void release();
+
+    /** Reports the heap that the group's waiters take. */
+    default void holds(long bytes) {}
+
+    /** Says why the node has no room for this many more bytes, as a sentence; null if it has. */
+    default @Nullable String whyNoRoom(long bytes) {
+        return null;
+    }
 
     /**
      * Starts a linearizable read without a function. Ends in {@link Waiters#reached} once this node has applied its

@@ -10,4 +10,7 @@ public interface QueryReader {
     default boolean isRunning() {
         return false;
     }
+
+    /** Releases what it keeps of the last answer. Called on any thread. */
+    default void forget() {}
 }

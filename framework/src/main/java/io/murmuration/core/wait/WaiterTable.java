@@ -23,6 +23,11 @@ final class WaiterTable {
     /** The estimated size of a query's bookkeeping. */
     private static final int OVERHEAD_BYTES = 256;
 
+    private static final int WAITER_BYTES = 768;
+
+    /** Queries and answers are held encoded and decoded. */
+    private static final int COPIES = 2;
+
     private final WaitSettings settings;
     private final Port port;
     private final Consumer<WatchedQuery> dropped;
@@ -55,6 +60,11 @@ final class WaiterTable {
     /** Counts a copy of a query toward the limit, or with -1 stops counting it. */
     void count(Encoded query, int copies) {
         bytes += (long) copies * (OVERHEAD_BYTES + query.size());
+        report();
+    }
+
+    private void report() {
+        port.holds(COPIES * bytes + (long) WAITER_BYTES * deadlines.size());
     }
 
     /** Adds a waiter, or refuses it. */
@@ -62,6 +72,11 @@ final class WaiterTable {
         WatchedQuery watched = queries.get(waiter.query);
         if (watched == null && bytes >= settings.bytesMax()) {
             waiter.refuse(true, tooLarge());
+            return;
+        }
+        String noRoom = port.whyNoRoom(WAITER_BYTES + (watched == null ? COPIES * (long) waiter.query.size() : 0));
+        if (noRoom != null) {
+            waiter.refuse(true, noRoom);
             return;
         }
         if (!port.admit()) {
@@ -84,6 +99,7 @@ final class WaiterTable {
         waiter.watched = watched;
         watched.starting.add(waiter);
         deadlines.add(waiter);
+        report();
     }
 
     private String tooLarge() {
@@ -113,7 +129,9 @@ final class WaiterTable {
             count(watched.query, -1);
             bytes -= watched.latest == null ? 0 : watched.latest.size();
             dropped.accept(watched);
+            watched.release();
         }
+        report();
     }
 
     /**
@@ -135,8 +153,12 @@ final class WaiterTable {
             watched.latest = answer;
             watched.index = index;
             watched.acceptedAt = tick();
+            String noRoom = bytes > before ? port.whyNoRoom(COPIES * (bytes - before)) : null;
+            report();
             if (bytes > before && bytes > settings.bytesMax()) {
                 overloaded(watched, tooLarge());
+            } else if (noRoom != null) {
+                overloaded(watched, noRoom);
             } else if (changed) {
                 watched.parked.forEach(waiter -> waiter.offer(answer, index));
             }

@@ -41,4 +41,10 @@ final class WatchedQuery {
     boolean isDropped() {
         return starting.isEmpty() && parked.isEmpty();
     }
+
+    /** Frees its answer, because a sweep or a poll may refer to a dropped query for long. */
+    void release() {
+        latest = null;
+        reader.forget();
+    }
 }

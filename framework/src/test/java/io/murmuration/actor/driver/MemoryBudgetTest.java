@@ -3,7 +3,9 @@ package io.murmuration.actor.driver;
 import static io.murmuration.actor.driver.MemoryBudget.UNCHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.actor.memory.MemoryUse;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -15,9 +17,10 @@ public class MemoryBudgetTest {
     private static final long MIB = 1 << 20;
 
     private final AtomicLong now = new AtomicLong();
-    private final MemoryBudget memory = new MemoryBudget(100 * MIB, now::get);
-    private final MemoryBudget.Part large = memory.join();
-    private final MemoryBudget.Part small = memory.join();
+    private final MemoryBudget memory = new MemoryBudget(120 * MIB, now::get);
+    private final AtomicInteger wakes = new AtomicInteger();
+    private final MemoryBudget.Part large = memory.join(MemoryUse.LOGS, wakes::incrementAndGet);
+    private final MemoryBudget.Part small = memory.join(MemoryUse.LOGS, () -> {});
 
     private void pass() {
         now.addAndGet(TimeUnit.SECONDS.toNanos(1));
@@ -61,5 +64,17 @@ public class MemoryBudgetTest {
         small.adjust(60 * MIB);
         pass();
         assertThat(small.adjust(60 * MIB)).as("nobody else is left").isEqualTo(100 * MIB);
+    }
+
+    @Test
+    void wakesAnIdleHolderOnceWhenItsShareShrinks() {
+        large.adjust(49 * MIB);
+        small.adjust(2 * MIB);
+
+        assertThat(wakes).hasValue(1);
+        assertThat(large.adjust(49 * MIB)).isEqualTo(50 * MIB);
+        pass();
+        small.adjust(3 * MIB);
+        assertThat(wakes).hasValue(1);
     }
 }

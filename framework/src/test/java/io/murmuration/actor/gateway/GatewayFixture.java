@@ -12,6 +12,7 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
+import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.transport.RemoteSender;
@@ -201,7 +202,7 @@ public final class GatewayFixture {
         Executor elsewhere = CompletionDispatcher.threads(kit.system());
         return new GatewayReplica<>(
                 "bank",
-                new GatewayHandle(new ActorPort(some), stopped, GroupRecorder.disabled()),
+                new GatewayHandle(new ActorPort(some), stopped, GroupRecorder.disabled(), NodeMemory.unlimited()),
                 MACHINE,
                 codec,
                 settings,
@@ -212,7 +213,7 @@ public final class GatewayFixture {
     GatewayClient client() {
         RequestSubmitter submitter = new RequestSubmitter(
                 "bank",
-                new GatewayHandle(new ActorPort(gateway), stopped, GroupRecorder.disabled()),
+                new GatewayHandle(new ActorPort(gateway), stopped, GroupRecorder.disabled(), NodeMemory.unlimited()),
                 MACHINE.commands(),
                 codec,
                 settings,

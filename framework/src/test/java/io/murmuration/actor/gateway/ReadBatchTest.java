@@ -6,6 +6,10 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.MachineActivity;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.actor.memory.Heap;
+import io.murmuration.actor.memory.MemoryPool;
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
@@ -57,6 +61,33 @@ final class ReadBatchTest {
         return new ReadBatch.Numbered(number, new PendingRead(read, null));
     }
 
+    private GatewayPort port() {
+        return fake(GatewayPort.class, (self, method, message) -> message == null ? used : events.add(message[0]));
+    }
+
+    @Test
+    void readsWaitUntilTheCallersHaveReceivedLargeAnswers() {
+        MemoryPool pool =
+                new NodeMemory(() -> 1 << 20, Long.MAX_VALUE, false, Heap.UNLIMITED, () -> 0).pool(MemoryUse.ANSWERS);
+        ArrayDeque<Runnable> callers = new ArrayDeque<>();
+        GatewayMessage done = new GatewayMessage.Flush();
+        ReadBatch batch = new ReadBatch(
+                new ArrayDeque<>(List.of(read(1, 1 << 20), read(2, 10))),
+                new MachineActivity(() -> 0),
+                new CompletionDispatcher(callers::add),
+                port(),
+                done,
+                new AnswerWindow(pool),
+                rest -> rest.read("plain", 2));
+
+        batch.read("plain", 1);
+
+        assertThat(events).contains(1L).doesNotContain(2L, done);
+        callers.remove().run();
+        assertThat(events).endsWith(2L, done);
+        assertThat(pool.held()).isZero();
+    }
+
     @Test
     void theResultOfALargeEntityIsReleasedBeforeTheNextRead() {
         GatewayMessage done = new GatewayMessage.Flush();
@@ -64,8 +95,10 @@ final class ReadBatchTest {
                 new ArrayDeque<>(List.of(read(1, 10), read(2, 1 << 20), read(3, 10))),
                 new MachineActivity(() -> 0),
                 new CompletionDispatcher(task -> events.add("callers")),
-                fake(GatewayPort.class, (self, tell, message) -> events.add(message[0])),
-                done);
+                port(),
+                done,
+                new AnswerWindow(NodeMemory.unlimited().pool(MemoryUse.ANSWERS)),
+                events::add);
 
         batch.read(stateOnDisk(), 1);
 

@@ -12,6 +12,8 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Status;
 import io.murmuration.actor.driver.MemoryBudget;
+import io.murmuration.actor.memory.MemoryExtension;
+import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.replica.NodeMemoryBudget;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.StoreRecord.EntriesAppended;
@@ -208,10 +210,10 @@ class GroupActorTest {
         result(replica.ask(new Poison(), TIMEOUT));
 
         assertThat(result(replica.ask(new Add(1), TIMEOUT))).isEqualTo(6);
-        MemoryBudget.Part third = NodeMemoryBudget.of(kit.system()).join();
-        Awaitility.await("its former Log and Machine keep nothing")
+        MemoryBudget.Part second = NodeMemoryBudget.of(kit.system()).join(MemoryUse.LOGS, () -> {});
+        Awaitility.await("its former Log keeps nothing")
                 .atMost(TIMEOUT)
-                .until(() -> third.adjust(1 << 20) == (1 << 20) / 3);
+                .until(() -> second.adjust(1 << 20) == (1 << 20) / 6 * 5 / 2);
     }
 
     @Test
@@ -238,12 +240,12 @@ class GroupActorTest {
     @Test
     void startThrowsIfTheNodeHasTooLittleMemoryForGroups() {
         Config little =
-                ConfigFactory.parseString(NodeMemoryBudget.KEY + " = 1 KiB").withFallback(config());
+                ConfigFactory.parseString(MemoryExtension.LOGS_KEY + " = 1 KiB").withFallback(config());
         ActorTestKit other = ActorTestKit.create(little);
 
         assertThatThrownBy(() -> Murmuration.get(other.system()).start(group()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(NodeMemoryBudget.KEY);
+                .hasMessageContaining(MemoryExtension.LOGS_KEY);
         other.shutdownTestKit();
     }
 

@@ -272,7 +272,10 @@ class MachineActorTest {
 
         machine.tell(new MachineMessage.AskStatus(asker.ref()));
 
-        asker.expectMessage(new StatusPart.OfMachine(2, 1, true, false));
+        assertThat(asker.receiveMessage())
+                .usingRecursiveComparison()
+                .ignoringFields("memory")
+                .isEqualTo(new StatusPart.OfMachine(2, 1, true, false));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.murmuration.Finding.Kind;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.TableView;
+import io.murmuration.actor.memory.MemoryView;
 import io.murmuration.actor.table.TableEngine.CacheUse;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.snapshot.SnapshotsView;
@@ -27,7 +28,7 @@ class TableExplainerTest {
     private Explanation explained(TableView table) {
         StatusReplies replies = situation.replies();
         return Explainer.explain(replies.with(new StatusPart.OfMachine(
-                replies.machine().applied(), 0, true, table.full(), ManagedView.EMPTY, table, "")));
+                replies.machine().applied(), 0, true, table.full(), ManagedView.EMPTY, table, "", MemoryView.NONE)));
     }
 
     private String message(TableView table, Kind kind) {

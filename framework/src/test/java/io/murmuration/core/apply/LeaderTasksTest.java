@@ -9,12 +9,14 @@ import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.LeaderPort;
 import io.murmuration.core.apply.leader.LeaderTasks;
 import io.murmuration.core.apply.leader.ManagedView;
+import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.Action;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -364,5 +366,30 @@ class LeaderTasksTest {
         Till.drained(group.machine, tasks.copied(jobs.remove(0).get()));
 
         assertThat(group.machine.state()).containsExactly("later");
+    }
+
+    @Test
+    void withoutMemoryOnlyCommandsThatAddDataAreRefused() {
+        group.apply(group.proposed("set", timer("a", 9_000, "a"), timer("b", 9_000, "b")));
+        tasks.limitData(new DataRoom() {
+            @Override
+            public String growTo(long bytes) {
+                return "Full.";
+            }
+        });
+        long first = group.machine.applied().index() + 1;
+
+        DryRun.Result result = dryRun(
+                group.proposed("adds", timer("c", 9_000, "c")),
+                group.proposed("emits", mail("k", "text")),
+                group.keyed("key", "keyed"),
+                group.proposed("plain"),
+                group.proposed("moves", timer("a", 5_000, "a")),
+                group.keyed("other", "cancels", new Action.Cancel("b")));
+
+        assertThat(result.count()).isEqualTo(6);
+        assertThat(result.replaced()).containsOnlyKeys(first, first + 1, first + 2);
+        assertThat(((Payload.Aborted) result.replaced().get(first)).reply())
+                .isEqualTo(new Reply.Aborted(Cause.BACKLOG_FULL, GrowthCheck.REFUSAL + "Full."));
     }
 }

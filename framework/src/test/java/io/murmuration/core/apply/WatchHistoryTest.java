@@ -121,6 +121,7 @@ class WatchHistoryTest {
             add(history, index, 100 << 10);
         }
 
+        history.markWatched();
         history.keep(1);
         assertThat(all(history, 1)).containsExactly(3L, 4L);
 
@@ -138,6 +139,7 @@ class WatchHistoryTest {
         }
         assertThat(history.room()).isGreaterThanOrEqualTo(100_000);
 
+        history.markWatched();
         history.keep(1);
 
         List<Long> kept = all(history, history.oldest());
@@ -227,5 +229,17 @@ class WatchHistoryTest {
                     .as("seed %d", seed)
                     .isEqualTo(CODEC.decode(command(any[0], (int) any[1] - OVERHEAD)));
         }
+    }
+
+    @Test
+    void hasNoMinimumUntilItIsWatched() {
+        WatchHistory history = new WatchHistory(CODEC, new UUID(0, 0), 1 << 20);
+        history.keep(1_000);
+        add(history, 1, 100 << 10);
+        assertThat(history.bytes()).isZero();
+
+        history.markWatched();
+        add(history, 2, 100 << 10);
+        assertThat(all(history, 2)).containsExactly(2L);
     }
 }

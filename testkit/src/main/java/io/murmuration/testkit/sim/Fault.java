@@ -113,7 +113,7 @@ public enum Fault {
      */
     DELETE_GROUP,
     /**
-     * The memory that the groups of a node share is scarce, so their logs are compacted early.
+     * The memory that the groups of a node share is scarce, so they evict early, and refuse requests and new data.
      *
      * @since 0.2.0
      */

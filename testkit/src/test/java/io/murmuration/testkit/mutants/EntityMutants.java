@@ -134,7 +134,7 @@ final class EntityMutants {
                         .withEntities("LOST_MAJORITY")
                         .caughtBy("INCIDENT_FOUND", "SAME_STATE", "SUCCESSION"),
                 Mutant.of("successor's index in its checkpoint", SOURCE, "a member of a recovered group cannot restart")
-                        .patch(SNAPSHOTS, "disk.checkpoint(rowsIndex[0])", "disk.checkpoint(image.last().index())")
+                        .patch(SNAPSHOTS, "-> checkpoint[0]", "-> disk.checkpoint(image.last().index())")
                         .withEntities("LOST_MAJORITY", "RESTORE_BACKUP")
                         .caughtBy("TABLE_INTACT"));
     }

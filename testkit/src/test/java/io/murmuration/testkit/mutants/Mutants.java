@@ -83,6 +83,7 @@ final class Mutants {
         all.addAll(EntityMutants.resources());
         all.addAll(EntityMutants.memory());
         all.addAll(EntityMutants.reuse());
+        all.addAll(MemoryMutants.all());
         all.addAll(EntityMutants.folds());
         all.addAll(EntityMutants.pages());
         all.addAll(EntityMutants.unreadable());

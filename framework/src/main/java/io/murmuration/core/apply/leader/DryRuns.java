@@ -3,7 +3,9 @@ package io.murmuration.core.apply.leader;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.BacklogFull;
 import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.DataRoom;
 import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.GrowthCheck;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.KeysFull;
 import io.murmuration.core.apply.Machine;
@@ -40,12 +42,17 @@ final class DryRuns {
     /** Below feature level 5. No caller reads the reason, and a timer may be postponed many times. */
     private static final Reply.Aborted POSTPONED = new Reply.Aborted(Cause.BACKLOG_FULL, "");
 
+    private static final long REPLY_BYTES_MAX = 32 << 10;
+
     private final Blueprint<?> blueprint;
     private final AppliedState<?> committed;
     private final SentCommands sent;
     private final WithheldEntities withheld;
     private final LeaderPort port;
     private final BiConsumer<Payload.EffectCompleted, String> resultRefused;
+    private DataRoom room = DataRoom.UNLIMITED;
+    private GrowthCheck growth = new GrowthCheck(room);
+    private long repliesEvictedAt;
     private @Nullable DryRun request;
     private @Nullable DryRunCopy copy;
     private boolean copying;
@@ -93,6 +100,14 @@ final class DryRuns {
         committed.kept().clear();
     }
 
+    void limitData(DataRoom limit) {
+        room = limit;
+    }
+
+    boolean isRequested() {
+        return request != null;
+    }
+
     boolean isCopying() {
         return copying;
     }
@@ -105,6 +120,11 @@ final class DryRuns {
         if (state != null && table != null) {
             state.replaceState(table.guardedBy(withheld::requireReadable).placedIn(state.state()));
             state.keepResultsIn(committed, !result.mutable);
+        }
+        if (state != null) {
+            growth = new GrowthCheck(room);
+            state.limitGrowth(growth);
+            repliesEvictedAt = -REPLY_BYTES_MAX;
         }
         if (result.failure != null) {
             port.report(
@@ -154,6 +174,9 @@ final class DryRuns {
             // Log has given up on a request that waited. The disk may now be ahead of the copy's table.
             dropCopy();
         }
+        if (copy != null && !copy.mutable && growth.needsFreshCopy(committed)) {
+            dropCopy();
+        }
         if (copy != null) {
             if (!hasRoom()) {
                 return;
@@ -190,8 +213,11 @@ final class DryRuns {
         while (count < next.entries().size()
                 && copy != null
                 && memory.usedBytes() < usedMax
+                && (count == 0 || mutable || !growth.needsFreshCopy(committed))
                 && (count == 0 || hasRoom())) {
             Entry entry = next.entries().get(count++);
+            growth.next(entry.payload());
+            evictReplies(state);
             Payload decision = decide(entry, state);
             if (decision != null) {
                 replaced.put(entry.index(), decision);
@@ -206,6 +232,15 @@ final class DryRuns {
         return next.result(count, replaced);
     }
 
+    /** The copy answers no caller, so it needs no replies. */
+    private void evictReplies(AppliedState<?> state) {
+        if (state.sessions().rememberedBytes() - repliesEvictedAt >= REPLY_BYTES_MAX
+                && state.sessions().replyBytes() > REPLY_BYTES_MAX) {
+            repliesEvictedAt = state.sessions().rememberedBytes();
+            state.evictReplies(0);
+        }
+    }
+
     /** Returns what to log in place of the entry, or null if it is logged as it is. */
     private @Nullable Payload decide(Entry entry, AppliedState<?> state) {
         Payload payload = entry.payload();
@@ -213,6 +248,8 @@ final class DryRuns {
         try {
             state.fold(entry, null);
             return null;
+        } catch (GrowthCheck.NoRoom full) {
+            return aborted(payload, Cause.BACKLOG_FULL, String.valueOf(full.getMessage()));
         } catch (TimerMustWait waits) {
             return new Payload.Held(payload, new ManagedState.Parked(waits.queue));
         } catch (BacklogFull full) {

@@ -1,6 +1,7 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.DataRoom;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ManagedTables;
@@ -83,6 +84,7 @@ public final class LeaderTasks {
         ManagedTables tables = state.managed();
         return followsLeadership
                 || options.needsDryRun()
+                || dryRuns.isRequested()
                 || tables.timers.count() > 0
                 || tables.effects.count() > 0
                 || !retention.wanted().equals(tables.keys.retention());
@@ -123,6 +125,16 @@ public final class LeaderTasks {
     /** Another node reports its disk space for idempotency keys. */
     public void keySpace(Peer from, long bytes) {
         retention.reported(from, bytes);
+    }
+
+    /** Makes dry runs refuse commands for whose data the node has no room. */
+    public void limitData(DataRoom room) {
+        dryRuns.limitData(room);
+    }
+
+    /** {@return the state after the last dry run, or else the applied one} */
+    public AppliedState<?> latest() {
+        return dryRuns.latest();
     }
 
     /** Log requests a dry run. */

@@ -27,6 +27,7 @@ public final class HeapTimers implements Timers {
     private final Map<String, NavigableSet<Timer>> queues = new LinkedHashMap<>();
 
     private long sequence;
+    private long bytes;
 
     /** Takes timers in firing order. */
     public HeapTimers(List<Timer> restored) {
@@ -49,6 +50,7 @@ public final class HeapTimers implements Timers {
     private void put(Timer timer) {
         unlist(byKey.put(timer.key(), timer));
         listOf(timer).add(timer);
+        bytes += timer.key().length() + timer.command().size();
         if (timer.hold() instanceof Parked waits) {
             queues.computeIfAbsent(waits.queue(), queue -> new TreeSet<>(FIRING_ORDER))
                     .add(timer);
@@ -65,6 +67,7 @@ public final class HeapTimers implements Timers {
             return;
         }
         listOf(timer).remove(timer);
+        bytes -= timer.key().length() + timer.command().size();
         if (timer.hold() instanceof Parked waits) {
             queues.computeIfPresent(waits.queue(), (name, queue) -> {
                 queue.remove(timer);
@@ -163,5 +166,10 @@ public final class HeapTimers implements Timers {
         List.of(parked, setAside, inOrder).forEach(all::addAll);
         all.sort(FIRING_ORDER); // merges three runs in linear time
         return all;
+    }
+
+    /** The size of all keys and commands. */
+    public long bytes() {
+        return bytes;
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplyCache {
     /** The approximate size in bytes of a cached outcome, excluding its reply. */
-    private static final int OVERHEAD = 96;
+    public static final int OVERHEAD = 96;
 
     private static final int FIRST_CAPACITY = 8;
 
@@ -72,13 +72,16 @@ public final class ReplyCache {
     }
 
     /**
-     * Replaces each reply with its placeholder, if that is smaller. The outcomes stay.
+     * Replaces the oldest replies with their placeholders, where those are smaller. The outcomes stay.
      *
      * @return the size that this has freed
      */
-    public long evictReplies() {
+    public long evictReplies(long wantedBytes) {
         long freed = 0;
         for (int place = 0; !evicted && place < count; place++) {
+            if (freed >= wantedBytes) {
+                return freed;
+            }
             Outcome whole = at(place);
             Outcome bare = new Outcome(whole.sequence(), whole.index(), ReplyLimits.placeholder(whole.reply()));
             if (size(bare) < size(whole)) {

@@ -2,7 +2,7 @@ package io.murmuration.core.model.table;
 
 import org.jspecify.annotations.Nullable;
 
-/** A table on disk cannot be read or written. It is never the outcome of a command: the replica stops. */
+/** A table cannot be read, written or held. It is never the outcome of a command: the replica stops. */
 public final class TableFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,9 @@ public final class TableFailed extends RuntimeException {
         /** The disk is full or refuses an operation. The last snapshot is intact, so the replica restarts from it. */
         DISK,
         /** The replica has stopped, or has moved on to a later state. */
-        CLOSED
+        CLOSED,
+        /** The replica's data does not fit in the heap, so it stays down until the process restarts. */
+        HEAP
     }
 
     private final Kind kind;
@@ -35,6 +37,14 @@ public final class TableFailed extends RuntimeException {
                 Kind.DISK,
                 "The table of entities cannot use the disk (" + finding + "). Free some space, or repair the disk.",
                 cause);
+    }
+
+    public static TableFailed heapFull() {
+        return new TableFailed(
+                Kind.HEAP,
+                "This replica's data does not fit in the heap. What it has stored is intact. Restart the node with a"
+                        + " larger heap, or with murmuration.entities.storage = disk if the machine has entities.",
+                null);
     }
 
     public static TableFailed closed() {

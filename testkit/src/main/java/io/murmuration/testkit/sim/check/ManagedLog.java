@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.check;
 
+import io.murmuration.core.apply.GrowthCheck;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.SentCommands;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -433,7 +434,7 @@ final class ManagedLog {
     private void requireCause(Entry entry, Encoded command, Reply.@Nullable Aborted aborted) {
         if (aborted != null && aborted.cause() == Cause.FOLD_THREW) {
             requireThrows(entry, (Command<?>) group.codec().decode(command));
-        } else if (aborted != null) {
+        } else if (aborted != null && !aborted.why().startsWith(GrowthCheck.REFUSAL)) {
             require(
                     model.backlog() > 0 || model.timers().stream().anyMatch(timer -> timer.waitsFor() != null),
                     Invariant.BACKLOG_BOUND,

@@ -106,7 +106,8 @@ final class OutcomeChecker {
 
     private void check(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
         requireUnchanged(node, meta.index(), before, result.state());
-        smallReplyCache = node.environment().limits().machine().sessions().bytes() < Sessions.BYTES_MAX;
+        smallReplyCache = node.environment().limits().machine().sessions().bytes() < Sessions.BYTES_MAX
+                || node.environment().memoryBytesMax() < Long.MAX_VALUE;
         SimCall call = callAt(meta.index());
         if (call != null
                 && result.reply() == null
@@ -154,8 +155,8 @@ final class OutcomeChecker {
                         && known.members().equals(image.members())
                         && known.time().equals(image.time())
                         && known.chain() == image.chain()
-                        && SameOnAllReplicas.of(known.sessions(), group)
-                                .equals(SameOnAllReplicas.of(image.sessions(), group))
+                        && SameOnAllReplicas.of(known.sessions(), node)
+                                .equals(SameOnAllReplicas.of(image.sessions(), node))
                         && known.managed().effects().equals(image.managed().effects())
                         && SameOnAllReplicas.of(known.managed().keys(), group)
                                 .equals(SameOnAllReplicas.of(image.managed().keys(), group)))) {

@@ -6,6 +6,7 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.testkit.sim.node.SimGroup;
+import io.murmuration.testkit.sim.node.SimNode;
 import java.util.List;
 
 /**
@@ -15,8 +16,9 @@ import java.util.List;
 public final class SameOnAllReplicas {
     private SameOnAllReplicas() {}
 
-    public static Sessions.Table of(Sessions.Table table, SimGroup group) {
-        if (group.releases().size() == 1) {
+    /** A node that is short of memory evicts replies by itself. */
+    public static Sessions.Table of(Sessions.Table table, SimNode node) {
+        if (node.group().releases().size() == 1 && node.environment().memoryBytesMax() == Long.MAX_VALUE) {
             return table;
         }
         List<Snapshot.Session> open = table.open().stream()

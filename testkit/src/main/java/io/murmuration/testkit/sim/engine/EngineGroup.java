@@ -130,6 +130,12 @@ public abstract class EngineGroup implements Environment {
         return profile.memoryBytesMax();
     }
 
+    /** Refused data stays refused, so the budget grows when the faults end. */
+    @Override
+    public long heapBytesMax() {
+        return engine.isCalm() || memoryBytesMax() == Long.MAX_VALUE ? Long.MAX_VALUE : 5 * memoryBytesMax();
+    }
+
     @Override
     public void post(SimNode node, ActorKind from, ActorKind to, Object message) {
         int channel = (node.number() * ActorKind.COUNT + from.slot()) * ActorKind.COUNT + to.slot();

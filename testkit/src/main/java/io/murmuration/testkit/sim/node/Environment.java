@@ -70,7 +70,12 @@ public interface Environment {
         return NodeLimits.WIDE;
     }
 
-    /** The memory budget that all groups of a node share, in bytes. */
+    /** The memory budget of each node at this time, in bytes. */
+    default long heapBytesMax() {
+        return Long.MAX_VALUE;
+    }
+
+    /** The limit of the logs and watch histories of a node, in bytes. */
     default long memoryBytesMax() {
         return Long.MAX_VALUE;
     }

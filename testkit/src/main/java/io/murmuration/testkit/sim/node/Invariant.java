@@ -82,6 +82,7 @@ public enum Invariant {
     TABLE_BOUNDED(
             "Changes and dry runs stay within their budget, and no table, cursor or checkpoint outlasts its use."),
     LOG_BOUNDED("A log stays within its share of the heap, apart from entries that are not committed and durable."),
+    MEMORY_BOUNDED("A node's memory budget counts what its replicas hold, and they evict or refuse at its limits."),
     AVAILABLE("A caller that reaches a connected, caught-up majority is answered within 10 election timeouts."),
     NO_PLANNED_OUTAGE("Planned work delays no caller on a ready node by more than two election timeouts."),
     CATCH_UP_WASTE("Without loss, a replica is sent at most 1.5 times the bytes that it lacks."),

@@ -15,6 +15,7 @@ import io.murmuration.actor.gateway.GatewayRemoteClient;
 import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.gateway.QueryEvaluator;
 import io.murmuration.actor.gateway.RequestSubmitter;
+import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.apply.Machine;
@@ -53,7 +54,14 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
         CompletableFuture<String> ended = new CompletableFuture<>();
         AtomicBoolean leads = new AtomicBoolean();
         this.settings = settings(node, placing);
-        this.handle = new GatewayHandle(this, ended, node::activeLevel, leads::get, new DeletionProgress(), NO_METRICS);
+        this.handle = new GatewayHandle(
+                this,
+                ended,
+                node::activeLevel,
+                leads::get,
+                new DeletionProgress(),
+                NO_METRICS,
+                node.host().memory().node());
         this.caller = placing == null ? new SimCaller(node, handle, settings) : null;
         ClientSettings client = new ClientSettings(
                 group.name(),
@@ -71,6 +79,7 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
                 hasReplica ? new QueryEvaluator(group.name(), node.environment().machine(node)) : null,
                 Integer.MAX_VALUE,
                 caller == null ? node.environment().waitBudget(node) : new WaitBudget(0, 1, 1, new AtomicInteger()),
+                handle.memory(),
                 caller == null ? node::complete : caller,
                 random,
                 ended,
@@ -137,7 +146,9 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
 
     void receive(Object message) {
         if (message instanceof Message.Asked asked) {
+            long held = node.host().memoryChecker().held(MemoryUse.REQUESTS);
             Objects.requireNonNull(caller).submit(asked);
+            node.host().memoryChecker().admitted(node, held);
         } else if (message instanceof Message.Verify verify) {
             Objects.requireNonNull(caller).verify(verify);
         } else if (message instanceof Message.ReplicaUp up) {

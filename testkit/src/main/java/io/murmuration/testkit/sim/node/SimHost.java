@@ -3,6 +3,8 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.driver.LogDiskBudget;
 import io.murmuration.actor.driver.MemoryBudget;
+import io.murmuration.actor.memory.Heap;
+import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.core.model.time.LinkWindows;
 import io.murmuration.core.model.time.LostTime;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ public final class SimHost {
     private @Nullable SimHeartbeats heartbeats;
     private LogDiskBudget logDisk = new LogDiskBudget(Long.MAX_VALUE);
     private @Nullable MemoryBudget memory;
+    private @Nullable MemoryChecker memoryChecker;
     private EntityScans scans = new EntityScans();
     private LinkWindows linkWindows = new LinkWindows();
     private boolean up;
@@ -52,8 +55,13 @@ public final class SimHost {
         scans = new EntityScans();
         SimNode first = nodes.get(0);
         linkWindows = new LinkWindows();
-        memory = new MemoryBudget(first.environment().memoryBytesMax(), first::nanos);
         logDisk = new LogDiskBudget(first.environment().journal().diskBytes() * nodes.size());
+        Environment environment = first.environment();
+        memory = new MemoryBudget(
+                new NodeMemory(
+                        environment::heapBytesMax, environment.memoryBytesMax(), true, Heap.UNLIMITED, first::nanos),
+                first::nanos);
+        memoryChecker = new MemoryChecker(memory.node());
         heartbeats = several() ? new SimHeartbeats(this) : null;
         nodes.forEach(SimNode::open);
     }
@@ -79,6 +87,10 @@ public final class SimHost {
     /** The memory that all groups of the running process share. */
     MemoryBudget memory() {
         return Objects.requireNonNull(memory);
+    }
+
+    MemoryChecker memoryChecker() {
+        return Objects.requireNonNull(memoryChecker);
     }
 
     EntityScans scans() {

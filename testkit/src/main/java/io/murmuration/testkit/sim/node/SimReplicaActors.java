@@ -202,6 +202,8 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
     void stop() {
         logDriver.stop();
         machineDriver.stop();
+        node.host().memoryChecker().stopped(machine);
+        snapshots.stop();
     }
 
     @SuppressWarnings("ReferenceEquality") // A later message may equal the first one.
@@ -225,8 +227,10 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
             snapshots.receive(message);
         } else if (to == ActorKind.MACHINE && message instanceof Message.Start) {
             machineDriver.start();
+            node.host().memoryChecker().started(machine);
         } else if (to == ActorKind.MACHINE) {
             machineDriver.receive((MachineMessage) message);
+            node.host().memoryChecker().check(node, machine);
         } else if (message instanceof Message.Start) {
             electionDriver.start();
         } else {

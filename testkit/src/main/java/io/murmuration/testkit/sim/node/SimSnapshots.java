@@ -24,7 +24,8 @@ class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
         this.group = replica.id();
         this.codec = node.group().codec();
         this.reader = new SimSnapshotReader(node, group, founded);
-        this.driver = new SnapshotsDriver(replica, core, this, this);
+        this.driver = new SnapshotsDriver(
+                replica, core, this, this, node.host().memory().node());
     }
 
     StatusPart status() {
@@ -114,5 +115,9 @@ class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
     @Override
     public void deleteBelow(Effect.DeleteBelow effect) {
         node.disk().snapshots().headMap(effect.index(), false).clear();
+    }
+
+    void stop() {
+        driver.stop();
     }
 }

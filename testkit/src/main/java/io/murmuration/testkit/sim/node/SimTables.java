@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.Image;
@@ -37,7 +38,8 @@ final class SimTables implements TableSnapshots.Heads {
                 new TableSnapshots.Settings(
                         initial, new EntityCodec(node), budget, SNAPSHOT_BYTES_MAX, KEY_BYTES_MAX, rows -> {}),
                 this,
-                files);
+                files,
+                Heap.UNLIMITED);
     }
 
     /** Begins a run of a replica. */

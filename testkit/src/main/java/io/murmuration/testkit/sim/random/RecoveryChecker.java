@@ -323,8 +323,8 @@ final class RecoveryChecker {
             requireEqual(
                     node,
                     "sessions",
-                    SameOnAllReplicas.of(own.sessions().table(), group.group()),
-                    SameOnAllReplicas.of(first.sessions().table(), group.group()));
+                    SameOnAllReplicas.of(own.sessions().table(), node),
+                    SameOnAllReplicas.of(first.sessions().table(), node));
             requireEqual(
                     node,
                     "idempotency keys",

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.Blueprint;
@@ -71,7 +72,8 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
                 new TableSnapshots.Settings(
                         folds.initial(), codec, new ChangesBudget(CHANGES_BYTES), 1 << 20, KEY_BYTES, rows -> {}),
                 this,
-                new SimDisk().tables().open());
+                new SimDisk().tables().open(),
+                Heap.UNLIMITED);
         Sessions.Table sessions =
                 new Sessions.Table(List.of(new Snapshot.Session(1, ID, "n1", 1, 0, List.of())), List.of());
         Members members = Members.voting(List.of(SELF, SECOND, THIRD)).withFeatureLevel(featureLevel);

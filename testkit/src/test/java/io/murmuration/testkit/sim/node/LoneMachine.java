@@ -14,6 +14,7 @@ import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.time.Deadline;
@@ -32,9 +33,13 @@ final class LoneMachine implements ReplicaHost {
     private long wakeAt = Deadline.NEVER;
 
     LoneMachine(Machine<?> core) {
+        this(core, NodeMemory.unlimited());
+    }
+
+    LoneMachine(Machine<?> core, NodeMemory memory) {
         ReplicaId id = new ReplicaId("test", new UUID(1, 1), core.blueprint().self());
         driver = new MachineDriver(
-                id, core, new MemoryBudget(Long.MAX_VALUE, () -> now), new EntityScans(), this, Runnable::run, null);
+                id, core, new MemoryBudget(memory, () -> now), new EntityScans(), this, Runnable::run, null);
         driver.start();
     }
 

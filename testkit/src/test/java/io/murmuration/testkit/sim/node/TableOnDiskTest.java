@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.TableImport;
 import io.murmuration.actor.table.TableSnapshots;
@@ -15,7 +16,9 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.apply.Succession;
 import io.murmuration.core.apply.entities.EntityHash;
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
@@ -26,7 +29,10 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Predecessors;
+import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableWriter;
@@ -83,7 +89,8 @@ final class TableOnDiskTest {
         return new TableSnapshots(
                 new TableSnapshots.Settings(folds.initial(), codec, shared, 1 << 20, 0, rows -> {}),
                 heads,
-                new SimDisk().tables().open());
+                new SimDisk().tables().open(),
+                Heap.UNLIMITED);
     }
 
     private Machine<Entities<Integer>> machine() {
@@ -295,5 +302,38 @@ final class TableOnDiskTest {
         HashJob.Result result = new HashJob(image, false, codec, EntityHash.capture(image.state())).run(() -> false);
         assertThat(result.stage().name()).isEqualTo("HASHED");
         return result.toString();
+    }
+
+    @Test
+    void theReplayOfARecoveredGroupWritesItsChanges() {
+        Machine<Entities<Integer>> machine = machine();
+        List<Entry> entries = LongStream.rangeClosed(1, 20)
+                .mapToObj(index -> put(index, "k" + index, 7))
+                .toList();
+        RestorePoint start = new RestorePoint(1, new EntryId(1_000, 2), List.of("n1"), 0, Predecessors.NONE);
+
+        Image<Entities<Integer>> image = Succession.image(
+                machine.blueprint(),
+                folds.initial(),
+                machine.appliedState().image(),
+                new SuccessorSnapshot(start, entries, Blocks.of(new byte[0])),
+                Members.NONE);
+
+        assertThat(RowTable.of(image.state()).heapBytes()).isZero();
+        assertThat(image.state().find("k1")).contains(7);
+    }
+
+    @Test
+    void anIdleReplicaTakesOneSnapshotWhenItsShareShrinks() {
+        ChangesBudget shared = new ChangesBudget(2_000);
+        Machine<Entities<Integer>> machine = machine(replica(shared));
+        machine.committed(List.of(put(1, "a", 1)), false);
+        assertThat(machine.shrinkTable()).isEmpty();
+
+        LongStream.range(0, 50).forEach(each -> replica(shared));
+
+        assertThat(machine.shrinkTable()).singleElement().isInstanceOf(Effect.Take.class);
+        machine.snapshotEnded(1, false);
+        assertThat(machine.shrinkTable()).isEmpty();
     }
 }

@@ -1,0 +1,133 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.memory.MemoryPool;
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.actor.memory.MemoryView;
+import io.murmuration.actor.memory.NodeMemory;
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.DataRoom;
+import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.HeapData;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.entities.TableMemory;
+import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.machine.MachineOptions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Counts what a {@link Machine} holds against its node's budget, and keeps it within its shares. Not thread-safe. */
+final class MachineMemory implements DataRoom {
+
+    /** The part of the heap that a replica leaves to the others, by stopping. */
+    private static final int SPARE_PERCENT = 10;
+
+    /** Beyond its limit, the data grows by this fraction of it between two measurements of the heap. */
+    private static final int MEASUREMENTS = 32;
+
+    /** A group with less than this fraction of its share may always grow, so that large ones do not block it. */
+    private static final int RESERVED = 16;
+
+    private final Machine<?> core;
+    private final ReplicaHost host;
+    private final NodeMemory node;
+    private final MemoryBudget.Part watches;
+    private final MemoryBudget.Part replies;
+    private final MemoryBudget.@Nullable Part table;
+    private final MemoryPool pool;
+    private final MemoryPool.Account data;
+    private boolean dryRuns;
+    private long measuredBytes;
+
+    MachineMemory(Machine<?> core, MemoryBudget budget, ReplicaHost host, Runnable wake) {
+        MachineOptions options = core.blueprint().machine().options();
+        this.core = core;
+        this.host = host;
+        this.node = budget.node();
+        this.watches = budget.join(MemoryUse.WATCHES, wake);
+        this.replies = budget.join(MemoryUse.REPLIES, wake);
+        this.table = options.entities() ? budget.join(MemoryUse.TABLES, wake) : null;
+        this.pool = node.pool(MemoryUse.DATA);
+        this.data = pool.open();
+        this.dryRuns = options.needsDryRun();
+        this.measuredBytes = HeapData.of(core.appliedState());
+    }
+
+    /**
+     * Called after each message. Returns the Machine's effects.
+     *
+     * @param latest the state after the leader's last dry run, or else the applied one
+     * @throws TableFailed if the data has outgrown the heap
+     */
+    List<Effect> adjust(AppliedState<?> latest) {
+        if (watches.adjust(core.watches().bytes()) != MemoryBudget.UNCHANGED) {
+            core.watches().keep(watches.share());
+            watches.count(core.watches().bytes());
+        }
+        replies.adjust(core.sessions().replyBytes());
+        if (core.sessions().replyBytes() > replies.share()) {
+            core.appliedState().evictReplies(replies.share() / 4 * 3);
+            replies.count(core.sessions().replyBytes());
+        }
+        countData(latest);
+        RowTable rows = table == null ? null : core.appliedState().table();
+        if (table == null || rows == null || rows.backing() == null) {
+            return List.of();
+        }
+        long bytes = rows.heapBytes() + core.appliedState().kept().bytes();
+        return table.adjust(bytes) == MemoryBudget.UNCHANGED ? List.of() : core.shrinkTable();
+    }
+
+    private void countData(AppliedState<?> latest) {
+        long applied = HeapData.of(core.appliedState());
+        data.set(Math.max(applied, HeapData.of(latest)) + core.sessions().overheadBytes());
+        if (!pool.isFull() || isSmall(applied)) {
+            return;
+        }
+        if (!dryRuns) {
+            dryRuns = true;
+            host.toLog(new LogMessage.RequireDryRuns());
+        }
+        // A follower cannot refuse what a leader with a larger heap has accepted.
+        if (applied > measuredBytes + pool.share() / MEASUREMENTS && data.bytes() >= pool.share()) {
+            measuredBytes = applied;
+            if (!node.heap().fits(0, SPARE_PERCENT)) {
+                throw TableFailed.heapFull();
+            }
+        }
+    }
+
+    private boolean isSmall(long bytes) {
+        return bytes <= pool.share() / RESERVED;
+    }
+
+    @Override
+    public @Nullable String growTo(long bytes) {
+        if (pool.isFull() && !isSmall(bytes)) {
+            return pool.refuse();
+        }
+        data.set(Math.max(data.bytes(), bytes + core.sessions().overheadBytes()));
+        return null;
+    }
+
+    @Override
+    public boolean isScarce() {
+        return pool.held() > pool.limit() / 2;
+    }
+
+    MemoryView view() {
+        TableMemory tables = TableMemory.of(core.state());
+        return node.view(tables.waits(TableMemory.Use.CHANGES) || tables.waits(TableMemory.Use.DRY_RUNS));
+    }
+
+    void leave() {
+        watches.leave();
+        replies.leave();
+        if (table != null) {
+            table.leave();
+        }
+        data.set(0);
+        data.close();
+    }
+}

@@ -1,0 +1,54 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.tables.HeapTimers;
+import io.murmuration.core.model.Encoded;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the heap that a replica's entities, timers, effects and idempotency keys need. Their bytes count twice,
+ * because a snapshot copies them. A plain state is the application's own memory, and does not count.
+ */
+public final class HeapData {
+
+    private static final int COPIES = 2;
+    private static final int ROW_OVERHEAD = 96;
+
+    /** For the indices of a timer, an effect or a key. */
+    private static final int ITEM_OVERHEAD = 256;
+
+    /** The sizes of effects and keys include their indices, which a snapshot does not copy. */
+    private static final int UNCOPIED_BYTES = 144;
+
+    private HeapData() {}
+
+    public static long of(AppliedState<?> state) {
+        ManagedTables managed = state.managed();
+        if (!(managed.timers instanceof HeapTimers timers)) {
+            // The table's bytes include their two rows each, but its size counts only entities.
+            long rows = 2 * ((long) managed.timers.count() + managed.effects.count() + managed.keys.count());
+            return holdsItems(state) ? of(state.table()) + ROW_OVERHEAD * rows : 0;
+        }
+        long bytes = timers.bytes() + managed.effects.bytes() + managed.keys.bytes();
+        long counted = (long) managed.effects.count() + managed.keys.count();
+        return of(state.table())
+                + COPIES * bytes
+                + (long) ITEM_OVERHEAD * managed.timers.count()
+                - UNCOPIED_BYTES * counted;
+    }
+
+    static long of(@Nullable RowTable table) {
+        return table == null || table.backing() != null ? 0 : COPIES * table.rowBytes() + ROW_OVERHEAD * table.size();
+    }
+
+    /** Whether the state's timers, effects and keys are in the heap. */
+    static boolean holdsItems(AppliedState<?> state) {
+        RowTable table = state.table();
+        return !state.managed().areRows() || table == null || table.backing() == null;
+    }
+
+    /** A timer, an effect or a key. */
+    static long ofItem(String key, @Nullable Encoded value) {
+        return ITEM_OVERHEAD + COPIES * ((long) key.length() + (value == null ? 0 : value.size()));
+    }
+}

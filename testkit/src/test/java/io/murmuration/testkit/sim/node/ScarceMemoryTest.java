@@ -1,0 +1,115 @@
+package io.murmuration.testkit.sim.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.actor.memory.NodeMemory;
+import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.MachineSettings;
+import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.ProductionCodec;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** What a replica does when committed entries exceed its node's memory budget. */
+final class ScarceMemoryTest {
+
+    private static final UUID ID = new UUID(1, 1);
+    private static final int LARGE = 10_000;
+
+    record Put(String key, int length, int replyLength) implements Command<String> {}
+
+    private static final StateMachine<Entities<String>> FOLDS = Entities.startingFrom("", Put.class, Put::key)
+            .on(
+                    Put.class,
+                    (text, put, meta) -> Applied.of(text + "x".repeat(put.length()), "y".repeat(put.replyLength())))
+            .build();
+    private static final Codec CODEC = ProductionCodec.of(FOLDS);
+
+    private boolean heapHasRoom = true;
+    private final NodeMemory memory =
+            new NodeMemory(() -> 300_000, Long.MAX_VALUE, false, (bytes, spare) -> heapHasRoom, () -> 0);
+
+    private Machine<Entities<String>> machine(int featureLevel) {
+        Sessions.Table sessions =
+                new Sessions.Table(List.of(new Snapshot.Session(1, ID, "n1", 1, 0, List.of())), List.of());
+        return Machine.restored(
+                new Blueprint<>("test", new Peer("n1", ID), FOLDS, CODEC, MachineSettings.DEFAULT),
+                new Image<>(
+                        EntryId.NONE,
+                        Members.NONE.withFeatureLevel(featureLevel),
+                        LogTime.START,
+                        0,
+                        0,
+                        sessions,
+                        FOLDS.initial()));
+    }
+
+    private Entry put(long index, long sequence, int length, int replyLength) {
+        return new Entry(
+                new EntryId(index, 1),
+                0,
+                new Payload.Proposed(1, sequence, 1, CODEC.encode(new Put("k" + sequence, length, replyLength))));
+    }
+
+    private LoneMachine applyTwenty(Machine<?> machine, int length, int replyLength) {
+        LoneMachine replica = new LoneMachine(machine, memory);
+        LongStream.rangeClosed(1, 20).forEach(index -> replica.commit(put(index, index, length, replyLength)));
+        return replica;
+    }
+
+    @Test
+    void aCommandWhoseReplyIsEvictedIsNotAppliedAgain() {
+        Machine<Entities<String>> machine = machine(FeatureLevel.PENDING_WORK);
+
+        applyTwenty(machine, 1, LARGE).commit(put(21, 1, 1, LARGE));
+
+        assertThat(machine.sessions().replyBytes())
+                .isBetween((long) LARGE, memory.pool(MemoryUse.REPLIES).limit());
+        assertThat(machine.state().find("k1")).contains("x");
+    }
+
+    @Test
+    void repliesStayWhileTheirSizeDecidesWhichCommandsAreApplied() {
+        Machine<?> machine = machine(FeatureLevel.PENDING_WORK - 1);
+
+        applyTwenty(machine, 1, LARGE);
+
+        assertThat(machine.sessions().replyBytes()).isGreaterThan(20L * LARGE);
+    }
+
+    @Test
+    void aReplicaExceedsTheBudgetUntilTheHeapIsFullAndThenStopsAlone() {
+        LoneMachine large = applyTwenty(machine(FeatureLevel.LATEST), LARGE, 0);
+        assertThat(memory.pool(MemoryUse.DATA).isFull()).isTrue();
+        heapHasRoom = false;
+        Machine<Entities<String>> small = machine(FeatureLevel.LATEST);
+
+        applyTwenty(small, 500, 0);
+        large.commit(put(21, 21, 0, 0));
+
+        assertThat(small.state().size()).isEqualTo(20);
+        assertThatThrownBy(() -> large.commit(put(22, 22, LARGE, 0)))
+                .isInstanceOf(TableFailed.class)
+                .hasMessageContaining("does not fit in the heap");
+    }
+}
