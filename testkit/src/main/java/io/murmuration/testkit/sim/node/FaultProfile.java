@@ -143,6 +143,9 @@ public final class FaultProfile {
         }
         if (steady != null) {
             faults.add(steady.kind());
+            if (steady.hasLatestLevel()) {
+                faults.add(Fault.LATEST_LEVEL);
+            }
         }
         limits = steady != null ? steady.limits() : has(Fault.FEW_SESSIONS) ? fewSessions(wide, nodes, random) : wide;
     }

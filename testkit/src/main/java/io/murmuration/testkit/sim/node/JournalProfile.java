@@ -14,11 +14,12 @@ import java.util.List;
 public record JournalProfile(long startupBytes, long diskBytes, double failingReads) {
     static final JournalProfile DEFAULT = new JournalProfile(Replay.STARTUP_BYTES, 1L << 44, 0);
 
-    /** The disk limit follows the heap limit, so a run reaches both or neither. */
+    /** The disk limit is a small multiple of what the log needs without a slow follower. */
     public static JournalProfile draw(FaultProfile profile, SimRandom random) {
+        long needed = profile.steady == null ? profile.limits.logBytesMax() : 4 * profile.limits.tailBytesMax();
         return new JournalProfile(
                 random.pick(List.of(0L, 1_000L, Replay.STARTUP_BYTES)),
-                profile.limits.logBytesMax() * random.pick(List.of(1, 2, 8)),
+                needed * random.pick(List.of(1, 2, 8)),
                 profile.has(Fault.FAILING_SYNC) ? 0.1 : 0);
     }
 }

@@ -35,6 +35,8 @@ public record SteadyLoad(
     /** The share of runs, unless no other faults are allowed. */
     private static final double SHARE = 0.2;
 
+    private static final int COMMANDS_IN_HEAP = 100;
+
     /** Returns the load of a seed, or null if its run has random faults instead. */
     public static @Nullable SteadyLoad draw(Set<Fault> allowed, int nodes, long timeout, long seed) {
         SimRandom random = SimRandom.named(seed, "steady load");
@@ -62,15 +64,19 @@ public record SteadyLoad(
                 Math.max(200_000, 3L * weight * (timeout / pace) / 2) * random.pick(List.of(1, 1, 4)));
     }
 
-    /** The log has the lowest limit that the settings allow. */
+    /** At the latest feature level, the heap holds only a part of the log. Otherwise it has the lowest valid limit. */
     NodeLimits limits() {
         NodeLimits wide = NodeLimits.WIDE;
         long bytes = (long) snapshotEvery * weight;
         return new NodeLimits(
                 wide.gatewayBytesMax(),
-                4 * bytes,
+                hasLatestLevel() ? (long) COMMANDS_IN_HEAP * weight : 4 * bytes,
                 bytes,
                 wide.chunkBytes(),
                 wide.machine().withSnapshotBytes(bytes));
+    }
+
+    boolean hasLatestLevel() {
+        return variants.contains(Fault.LATEST_LEVEL) && !variants.contains(Fault.UPGRADE);
     }
 }
