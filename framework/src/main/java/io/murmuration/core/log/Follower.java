@@ -104,10 +104,11 @@ final class Follower {
             send(from.node(), new LogRpc.Mismatched(term, message.sequence(), hint));
             return;
         }
-        commitAtOffer = -1;
         long bytes = Entry.size(message.entries());
         boolean room = room(bytes > 0 ? bytes : refusedBytes);
         if (bytes > 0) {
+            // An empty message may be a probe for the incarnation that this node replaces.
+            commitAtOffer = -1;
             refusedBytes = room ? 0 : bytes;
         }
         if (room) {

@@ -62,11 +62,14 @@ final class LogLimits {
         return Math.max(CACHE_BYTES_MIN, Math.max(heap / 16, left));
     }
 
-    /** The size of a read. Each follower may hold one, and the Machine two. */
+    /**
+     * The size of a read. Each follower may hold one, and the Machine two. A read can take as long as a write, so tiny
+     * ones would never catch up. They therefore borrow from the node's memory, as proposals do.
+     */
     long readBytes() {
-        return Math.min(
-                ApplyWindow.SLICE_BYTES,
-                heapBytes() / 4 / (state.members().everyone().count() + 1));
+        long parts = 4 * (state.members().everyone().count() + 1);
+        long least = Math.min(Leader.BATCHES_MAX * Leader.BATCH_BYTES, bytesMax() / parts);
+        return Math.max(least, Math.min(ApplyWindow.SLICE_BYTES, heapBytes() / parts));
     }
 
     /** How much may wait in the Machine, where eviction cannot free it. */

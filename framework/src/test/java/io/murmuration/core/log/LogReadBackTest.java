@@ -179,6 +179,15 @@ class LogReadBackTest {
     }
 
     @Test
+    void aTinyShareDoesNotMakeReadsTiny() {
+        rig.write(100, BYTES);
+        rig.restart();
+        rig.perform(rig.log.share(BYTES, true, 0));
+        rig.read();
+        assertThat(rig.reads.element().bytesMax()).isEqualTo(HEAP / 16);
+    }
+
+    @Test
     void aRestartedReplicaAppliesItsLogWithinItsHeapLimit() {
         rig.write(500, BYTES);
         rig.restart();

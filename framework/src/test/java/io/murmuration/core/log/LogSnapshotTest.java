@@ -386,6 +386,7 @@ class LogSnapshotTest {
         ReplicatedLog log = committed(entries(1, 1, 1, 1), 2, 0);
         log.receive(peer("l"), new SnapshotOffer(1, 7, held(9, 1)), 0);
         log.install(id(9, 1), Logs.members("f", "l", "x"), "image", 0);
+        log.receive(peer("l"), Logs.append(1, 99, EntryId.NONE, List.of(), 0), 0); // a ping for its lost disk
 
         List<Effect> soon = log.receive(peer("l"), new SnapshotOffer(1, 8, held(20, 1)), 0);
         List<Effect> later = log.receive(peer("l"), new SnapshotOffer(1, 9, held(20, 1)), 2 * Logs.T.toNanos());

@@ -41,6 +41,16 @@ final class ReadBackMutants {
 
     static List<Mutant> limits() {
         return List.of(
+                Mutant.of("ping ends the wait for entries", SOURCE, "a replaced disk downloads its table twice")
+                        .patch(
+                                "core/log/Follower.java",
+                                "boolean room = room(",
+                                "commitAtOffer = -1; boolean room = room(")
+                        .caughtByUnitTest("io.murmuration.core.log.LogSnapshotTest#"
+                                + "followerWaitsForEntriesBeforeItFetchesASecondSnapshot"),
+                Mutant.of("reads shrink with the share", SOURCE, "a follower of many groups never catches up")
+                        .patch("core/log/LogLimits.java", "Math.max(least,", "Math.max(0,")
+                        .caughtByUnitTest(TEST + "aTinyShareDoesNotMakeReadsTiny"),
                 Mutant.of("log evicts nothing", SOURCE, "it outgrows its share of the heap")
                         .patch("core/log/LogState.java", "memoryPolicy.evict();", "")
                         .withFaults("SCARCE_MEMORY")
