@@ -370,6 +370,7 @@ class LeaderTasksTest {
 
     @Test
     void withoutMemoryOnlyCommandsThatAddDataAreRefused() {
+        lead(new Scripted());
         group.apply(group.proposed("set", timer("a", 9_000, "a"), timer("b", 9_000, "b")));
         tasks.limitData(new DataRoom() {
             @Override

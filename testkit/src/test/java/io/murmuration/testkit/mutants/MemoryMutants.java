@@ -35,6 +35,7 @@ final class MemoryMutants {
                         .caughtByUnitTest(TESTS + "TableOnDiskTest#theReplayOfARecoveredGroupWritesItsChanges"),
                 Mutant.of("budget keeps counting a stopped replica", SOURCE, "restarts use up the budget")
                         .patch(MEMORY, "replies.leave();", "")
+                        .withFaults("SCARCE_MEMORY", "ACTOR_FAILURE")
                         .caughtBy("MEMORY_BOUNDED"));
     }
 }
