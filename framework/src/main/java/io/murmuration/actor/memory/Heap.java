@@ -6,7 +6,7 @@ import io.murmuration.core.model.table.TableFailed;
 @FunctionalInterface
 public interface Heap {
 
-    int SNAPSHOT_SPARE_PERCENT = 6;
+    int SNAPSHOT_SPARE_PERCENT = 10;
 
     Heap UNLIMITED = (bytes, sparePercent) -> true;
 

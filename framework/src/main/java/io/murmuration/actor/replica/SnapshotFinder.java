@@ -9,6 +9,8 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.table.TableEnvelope;
+import io.murmuration.core.model.table.TableFailed;
+import java.nio.BufferOverflowException;
 import java.util.function.Consumer;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +61,14 @@ final class SnapshotFinder {
                         answer.accept(new SnapshotsMessage.Unreadable(skipReason));
                     }
                 },
-                cause -> answer.accept(
-                        new SnapshotsMessage.Unreadable("The snapshots of " + id + " cannot be read: " + cause)));
+                cause -> {
+                    // The embedded store reports a full heap like this. Another member's snapshot would not fit either.
+                    if (cause.getCause() instanceof BufferOverflowException) {
+                        throw TableFailed.heapFull();
+                    }
+                    answer.accept(
+                            new SnapshotsMessage.Unreadable("The snapshots of " + id + " cannot be read: " + cause));
+                });
     }
 
     private void decode(SelectedSnapshot found) {

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /** Collects the rows of a snapshot for a table in the heap. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class HeapRows implements Consumer<Row> {
-    private static final int MEASURE_EVERY_BYTES = 1 << 20;
+    private static final int MEASURE_EVERY_BYTES = 256 << 10;
     private static final int ROW_OVERHEAD = 128;
 
     /** Building the tree takes another node for each row. */

@@ -162,7 +162,13 @@ public final class SnapshotFile {
             throws IOException {
         Head head = readHead(file, path, checksums);
         List<ByteBuffer> blocks = new ArrayList<>();
-        readBlocks(file, path, head, checksums, ByteBuffer::allocate, blocks::add);
+        readBlocks(file, path, head, checksums, ByteBuffer::allocate, block -> {
+            // A snapshot of one block is not what fills the heap.
+            if (!blocks.isEmpty()) {
+                HeapCheck.loaded(path, block.capacity());
+            }
+            blocks.add(block);
+        });
         SnapshotRecord found = head.withoutState();
         SnapshotState none = found.state();
         return new SnapshotRecord(
