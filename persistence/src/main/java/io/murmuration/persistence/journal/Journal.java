@@ -16,7 +16,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +39,7 @@ public final class Journal implements AutoCloseable {
     private final JournalQueue queue;
     private final JournalWriter writer;
     private final Thread thread;
-    private final AtomicInteger replays = new AtomicInteger();
+    private final RunningReplays replays = new RunningReplays();
     private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
     /** Once closed, another instance may own the directory and remove files that a replay here is still reading. */
     private volatile boolean closed;
@@ -60,7 +59,7 @@ public final class Journal implements AutoCloseable {
         this.place = place;
         this.index = index;
         this.queue = new JournalQueue(place.settings().queueBytes());
-        this.writer = new JournalWriter(place, index, segment, () -> replays.get() > 0);
+        this.writer = new JournalWriter(place, index, segment, replays);
         this.thread = new Thread(this::run, "murmuration-journal-writer");
         this.thread.setDaemon(true);
     }
@@ -184,7 +183,7 @@ public final class Journal implements AutoCloseable {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         Replay replay = new Replay(place, persistenceId, from, to, max, sink);
         executor.execute(() -> {
-            replays.incrementAndGet();
+            long number = replays.begin();
             try {
                 replay.run(index.stream(persistenceId));
                 answer.complete(null);
@@ -193,7 +192,7 @@ public final class Journal implements AutoCloseable {
             } catch (RuntimeException | Error e) {
                 answer.completeExceptionally(e);
             } finally {
-                replays.decrementAndGet();
+                replays.end(number);
             }
         });
         return answer;

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,11 @@ final class JournalWriter {
 
     private final SegmentWriter.Place place;
     private final JournalIndex index;
-    private final BooleanSupplier replaysRunning;
+    private final RunningReplays replays;
+
+    /** For each dead segment, the last replay that may have found it in the index. */
+    private final Map<SegmentId, Long> lastReaders = new HashMap<>();
+
     private final GroupBuffer buffer;
     private final List<Stored> stored = new ArrayList<>();
     private final List<Removed> removed = new ArrayList<>();
@@ -46,12 +49,11 @@ final class JournalWriter {
     /** A deletion that takes effect when its group is durable. */
     private record Removed(StreamIndex stream, long toSequenceNr) {}
 
-    JournalWriter(
-            SegmentWriter.Place place, JournalIndex index, SegmentWriter segment, BooleanSupplier replaysRunning) {
+    JournalWriter(SegmentWriter.Place place, JournalIndex index, SegmentWriter segment, RunningReplays replays) {
         this.place = place;
         this.index = index;
         this.segment = segment;
-        this.replaysRunning = replaysRunning;
+        this.replays = replays;
         this.buffer = new GroupBuffer(place.settings());
         this.copies = new CopyForward(place, index);
         this.durable = endOf(place, segment);
@@ -95,8 +97,8 @@ final class JournalWriter {
 
     /** Removes segments without a live record, unless a replay may still read them. */
     void removeDeadSegments() throws IOException {
-        List<Segment> dead = index.dead();
-        if (dead.isEmpty() || replaysRunning.getAsBoolean()) {
+        List<Segment> dead = unreadDeadSegments();
+        if (dead.isEmpty()) {
             return;
         }
         int spares = index.spareCount();
@@ -111,10 +113,21 @@ final class JournalWriter {
                 place.disk().delete(file);
             }
             index.remove(segment);
+            lastReaders.remove(segment.id());
         }
         place.disk().forceFolder(place.folder());
         // Reuse only after the fsync. Otherwise a power failure could restore the old name with the new content.
         renamed.forEach(index::addSpare);
+    }
+
+    private List<Segment> unreadDeadSegments() {
+        List<Segment> unread = new ArrayList<>();
+        for (Segment dead : index.dead()) {
+            if (replays.haveEndedUpTo(lastReaders.computeIfAbsent(dead.id(), id -> replays.latest()))) {
+                unread.add(dead);
+            }
+        }
+        return unread;
     }
 
     /** Sets the listener for the duration of each write group's fsync. May be called on any thread. */

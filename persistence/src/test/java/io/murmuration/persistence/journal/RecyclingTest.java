@@ -17,6 +17,7 @@ import io.murmuration.persistence.directory.Storage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -181,6 +182,40 @@ final class RecyclingTest {
     @Test
     void segmentsOfTheSameNumberDifferByTheirSalt() {
         assertThat(SegmentId.of(7, 1L << 40)).isNotEqualTo(SegmentId.of(7, 2L << 40));
+    }
+
+    @Test
+    void aDeadSegmentWaitsOnlyForReplaysThatBeganBeforeItDied() throws Exception {
+        try (Storage storage = open(disk, SMALL)) {
+            write(storage, "a", 1, "-event");
+            AutoCloseable earlier = pausedReplay(storage);
+            churn(storage, 2, 100);
+            AutoCloseable later = pausedReplay(storage);
+            try (later) {
+                try (earlier) {
+                    assertThat(segments(disk)).contains(1L);
+                }
+                churn(storage, 101, 102);
+                assertThat(segments(disk)).doesNotContain(1L);
+            }
+        }
+    }
+
+    /** Starts a replay that stays at its first event until it is closed. */
+    private static AutoCloseable pausedReplay(Storage storage) throws ExecutionException {
+        CompletableFuture<Void> reading = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        Journal.EventSink sink = (sequenceNr, event) -> {
+            reading.complete(null);
+            resumed.join();
+        };
+        Thread thread = new Thread(() -> storage.journal().replay("a", 1, Long.MAX_VALUE, 1, sink, Runnable::run));
+        thread.start();
+        JournalScript.await(reading);
+        return () -> {
+            resumed.complete(null);
+            thread.join();
+        };
     }
 
     private void recycledLastSegment() throws Exception {
