@@ -6,7 +6,9 @@ import io.murmuration.pekko.JournalReader;
 import io.murmuration.pekko.PluginClientActor;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
@@ -20,12 +22,14 @@ import scala.Option;
  */
 public abstract class PagedRecoveryActor extends PluginClientActor {
     /** Pekko recovers this many records, which shows where the journal begins and ends. */
-    private static final int FIRST_RECORDS = 4;
+    private static final int FIRST_RECORDS = 1;
 
-    private static final int PAGE_RECORDS_MAX = 256;
+    private static final int PAGE_RECORDS_MIN = 4;
     private static final long PAGE_BYTES = 512 << 10;
 
-    private long pageRecords = FIRST_RECORDS;
+    private final RecoveryPages pages =
+            RecoveryPages.of(Adapter.toTyped(getContext().getSystem()));
+    private long pageRecords = PAGE_RECORDS_MIN;
 
     /** The sequence number of the last replayed record, or 0. */
     private long replayed;
@@ -48,6 +52,10 @@ public abstract class PagedRecoveryActor extends PluginClientActor {
                 .match(RecoveryCompleted.class, done -> {
                     getContext()
                             .become(receiveBuilder()
+                                    .match(
+                                            Turn.class,
+                                            turn -> JournalReader.start(
+                                                    this, turn.from(), turn.to(), new Page(turn.to())))
                                     .match(Page.class, this::replay)
                                     .matchAny(other -> stash())
                                     .build());
@@ -60,10 +68,17 @@ public abstract class PagedRecoveryActor extends PluginClientActor {
                 .build();
     }
 
+    @Override
+    public final void postStop() throws Exception {
+        pages.release(getSelf());
+        super.postStop();
+    }
+
     private void continueAfter(long sequenceNr) {
         if (sequenceNr < lastSequenceNr()) {
-            long to = Math.min(lastSequenceNr(), sequenceNr + pageRecords);
-            JournalReader.start(this, sequenceNr + 1, to, new Page(to));
+            long to = Math.min(lastSequenceNr(), sequenceNr + Math.min(pageRecords, pages.pageRecordsMax()));
+            ActorRef self = getSelf();
+            pages.request(self, to - sequenceNr, () -> self.tell(new Turn(sequenceNr + 1, to), self));
         } else {
             getContext().become(createReceive());
             unstashAll();
@@ -83,15 +98,19 @@ public abstract class PagedRecoveryActor extends PluginClientActor {
         } catch (RuntimeException e) {
             failure = e;
         }
+        pages.release(getSelf());
         if (failure != null) {
             onRecoveryFailure(failure, current);
             getContext().stop(getSelf());
             return;
         }
         long fitting = PAGE_BYTES * page.events.size() / Math.max(1, page.bytes);
-        pageRecords = Math.max(FIRST_RECORDS, Math.min(fitting, Math.min(4 * pageRecords, PAGE_RECORDS_MAX)));
+        pageRecords = Math.max(PAGE_RECORDS_MIN, Math.min(fitting, Math.min(4 * pageRecords, pages.pageRecordsMax())));
         continueAfter(page.to);
     }
+
+    /** The node has room for these records. */
+    private record Turn(long from, long to) implements NoSerializationVerificationNeeded {}
 
     private record Event(long sequenceNr, Object payload) {}
 

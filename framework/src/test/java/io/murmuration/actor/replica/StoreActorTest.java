@@ -223,6 +223,24 @@ class StoreActorTest {
     }
 
     @Test
+    void recoveryWaitsUntilTheNodeHasRoomForAPage() {
+        JOURNAL.persistForRecovery(id, List.of(ballot(1), ballot(2)));
+        RecoveryPages pages = RecoveryPages.of(KIT.system());
+        pages.request(this, Integer.MAX_VALUE, () -> {});
+        try {
+            started();
+            parent.expectNoMessage(Duration.ofMillis(300));
+        } finally {
+            pages.release(this);
+        }
+        assertThat(parent.expectMessageClass(StoreMessage.Loaded.class)
+                        .recovered()
+                        .ballot()
+                        .term())
+                .isEqualTo(2);
+    }
+
+    @Test
     void loadsAnEmptyJournal() {
         started();
 
