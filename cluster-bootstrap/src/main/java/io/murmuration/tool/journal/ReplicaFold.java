@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers a replica's state from its records with the replica's own {@link Replay}. Commands are stripped first, so it
- * keeps about 60 bytes per log entry. Not thread-safe.
+ * keeps about 60 bytes per uncommitted entry, and only an outline of the others. Not thread-safe.
  */
 final class ReplicaFold {
     private static final Payload NOTHING = new Payload.NoOp();
 
     private final Name name;
-    private final Replay replay = new Replay();
+    private final Replay replay = new Replay(0);
     private final List<Gap> gaps;
     private Ballot ballot = Ballot.NONE;
     private @Nullable String wrong;
@@ -158,22 +158,25 @@ final class ReplicaFold {
                 recovered.incarnation(),
                 ballot,
                 recovered.base(),
-                runs(recovered.entries()),
+                runs(recovered),
                 recovered.members(),
                 wrong,
                 gaps.stream().map(Gap::indices).toList());
     }
 
-    private static List<TermRun> runs(List<Entry> entries) {
+    private static List<TermRun> runs(Recovered log) {
         List<TermRun> runs = new ArrayList<>();
-        for (Entry entry : entries) {
-            int end = runs.size() - 1;
-            if (end >= 0 && runs.get(end).term() == entry.term()) {
-                runs.set(end, new TermRun(entry.term(), runs.get(end).first(), entry.index()));
-            } else {
-                runs.add(new TermRun(entry.term(), entry.index(), entry.index()));
-            }
-        }
+        log.evicted().spans().forEach(span -> extend(runs, span.term(), span.first(), span.last()));
+        log.entries().forEach(entry -> extend(runs, entry.term(), entry.index(), entry.index()));
         return List.copyOf(runs);
+    }
+
+    private static void extend(List<TermRun> runs, long term, long first, long last) {
+        int end = runs.size() - 1;
+        if (end >= 0 && runs.get(end).term() == term) {
+            runs.set(end, new TermRun(term, runs.get(end).first(), last));
+        } else {
+            runs.add(new TermRun(term, first, last));
+        }
     }
 }

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one replica has stored, read by the rules of its own start.
  *
+ * @param journal its log, with only an outline of the committed entries before the snapshot
  * @param snapshot the last index of the snapshot from which it starts, or 0 if it starts from the initial state
  * @param table the entities of that snapshot, or null if it has none
  * @param snapshotOwners the persistence ids of all its snapshots, including those of other incarnations
@@ -84,8 +85,7 @@ record Survivor(
 
     private static Survivor replay(JournalInspection inspection, ReplicaFacts.Name name, ByteProgress progress)
             throws Unusable {
-        Recovered journal =
-                inspection.lostEnd() == null ? replayFrom(1, inspection, name) : remainder(inspection, name);
+        Recovered journal = readLog(inspection, name, new Replay(0));
         if (journal.group() == null) {
             throw new Unusable(name.node() + " holds no data of group " + name.group()
                     + ": it has never joined, or its replica was removed or deleted.");
@@ -109,20 +109,30 @@ record Survivor(
             throw new Unusable(name.node() + " has received no entry of group " + name.group()
                     + ", so a recovery would start from nothing.");
         }
+        // The snapshot's last entry is kept too, because it may tell the time of the last write.
+        Recovered needed =
+                readLog(inspection, name, Replay.keepingFrom(head.last().index()));
         long highest = highest(inspection, name);
         Set<String> owners =
                 snapshots.stream().map(SnapshotEntry::persistenceId).collect(Collectors.toSet());
         return new Survivor(
                 name,
-                point.recovered(),
+                StartingPoint.of(needed, head.last(), head.members()).recovered(),
                 head.last().index(),
                 newest == null ? null : StoredTable.of(inspection.folder(), name.group(), newest),
                 highest,
                 owners);
     }
 
-    private static Recovered replayFrom(long sequenceNr, JournalInspection inspection, ReplicaFacts.Name name) {
-        Replay replay = new Replay();
+    private static Recovered readLog(JournalInspection inspection, ReplicaFacts.Name name, Replay replay)
+            throws Unusable {
+        return inspection.lostEnd() == null
+                ? replayFrom(1, inspection, name, replay)
+                : remainder(inspection, name, replay);
+    }
+
+    private static Recovered replayFrom(
+            long sequenceNr, JournalInspection inspection, ReplicaFacts.Name name, Replay replay) {
         inspection.events(name.persistenceId(), sequenceNr, Long.MAX_VALUE, event -> replay.add(decode(event)));
         return replay.result();
     }
@@ -131,7 +141,8 @@ record Survivor(
      * What is left after the journal has lost its end. Records before a gap are not used, because lost ones may have
      * replaced their entries. If the log's base is lost, the newest snapshot takes the log's place.
      */
-    private static Recovered remainder(JournalInspection inspection, ReplicaFacts.Name name) throws Unusable {
+    private static Recovered remainder(JournalInspection inspection, ReplicaFacts.Name name, Replay replay)
+            throws Unusable {
         long highest = highest(inspection, name);
         long gapEnd = inspection.lost().stream()
                 .filter(lost -> lost.persistenceId().equals(name.persistenceId()) && lost.to() < highest)
@@ -139,7 +150,7 @@ record Survivor(
                 .max()
                 .orElse(0);
         try {
-            Recovered journal = replayFrom(gapEnd + 1, inspection, name);
+            Recovered journal = replayFrom(gapEnd + 1, inspection, name, replay);
             return journal.group() == null || journal.incarnation() == null ? fromSnapshot(inspection, name) : journal;
         } catch (InvariantViolation incomplete) {
             return fromSnapshot(inspection, name);

@@ -3,6 +3,8 @@ package io.murmuration.actor.group;
 import io.murmuration.Group;
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.metrics.GroupRecorder;
@@ -20,10 +22,13 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -40,13 +45,22 @@ import org.jspecify.annotations.Nullable;
  * fires no timer and delivers no effect. Opening the storage modifies it, so the system must run on a copy.
  */
 public final class OfflineReplay {
+    private static final long PAGE_BYTES = 512 << 10;
+
     private final ActorSystem<?> system;
     private final Group<?> group;
     private final Codec codec;
     private final GroupSettings settings;
     private final CompletableFuture<@Nullable Loaded> loaded = new CompletableFuture<>();
 
-    private record Loaded(ReplicaContext replica, @Nullable TableSnapshots tables, SnapshotsMessage.Stored stored) {}
+    /** The answer to the one read in flight, or why none will come. */
+    private final BlockingQueue<StoreMessage.EntriesRead> pages = new LinkedBlockingQueue<>();
+
+    private record Loaded(
+            ActorRef<StoreMessage> store,
+            ReplicaContext replica,
+            @Nullable TableSnapshots tables,
+            SnapshotsMessage.Stored stored) {}
 
     private OfflineReplay(ActorSystem<?> system, Group<?> group, Codec codec) {
         this.system = system;
@@ -89,22 +103,55 @@ public final class OfflineReplay {
         Machine<?> core = state.machine(found.replica(), group.machine(), codec, found.tables());
         RecoveredState.checkReplay(core, journal, settings, system.settings().config());
         ResultTracker results = Objects.requireNonNull(core.appliedState().results());
-        for (Entry entry : journal.entries()) {
-            if (entry.index() > core.applied().index() && entry.index() <= journal.commit()) {
-                results.replay(entry);
-            }
+        long next = core.applied().index() + 1;
+        while (next <= journal.commit()) {
+            List<Entry> page = read(found.store(), next, journal.commit());
+            page.forEach(results::replay);
+            next += page.size();
         }
         return results;
     }
 
+    /** Reads the first entries of a range, because all of them may not fit into the heap. */
+    private List<Entry> read(ActorRef<StoreMessage> store, long first, long last) {
+        store.tell(new StoreMessage.Read(first, first, last, PAGE_BYTES));
+        try {
+            StoreMessage.EntriesRead page = pages.take();
+            if (page.entries().isEmpty()) {
+                throw new IllegalStateException("Entry " + first + " of group " + group.name() + " cannot be read: "
+                        + Objects.requireNonNullElse(page.failure(), "it is not in the journal."));
+            }
+            return page.entries();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("The replay was interrupted.", e);
+        }
+    }
+
     private Behavior<GroupMessage> readJournal(ActorContext<GroupMessage> actor) {
-        actor.watch(StoreActor.spawn(actor, group.name(), settings, GroupRecorder.disabled(), Long.MAX_VALUE));
+        ActorRef<StoreMessage> store = StoreActor.spawn(actor, group.name(), settings, GroupRecorder.disabled());
+        actor.watch(store);
+        ActorRef<LogMessage> log = actor.spawnAnonymous(Behaviors.receive(LogMessage.class)
+                .onMessage(StoreMessage.EntriesRead.class, page -> {
+                    pages.add(page);
+                    return Behaviors.same();
+                })
+                .build());
+        store.tell(new ReplicaRefs(
+                system.ignoreRef(),
+                log,
+                system.ignoreRef(),
+                store,
+                system.ignoreRef(),
+                system.ignoreRef(),
+                actor.getSelf()));
         return reporting()
-                .onMessage(StoreMessage.Loaded.class, read -> readSnapshot(actor, read.recovered()))
+                .onMessage(StoreMessage.Loaded.class, read -> readSnapshot(actor, store, read.recovered()))
                 .build();
     }
 
-    private Behavior<GroupMessage> readSnapshot(ActorContext<GroupMessage> actor, Recovered journal) {
+    private Behavior<GroupMessage> readSnapshot(
+            ActorContext<GroupMessage> actor, ActorRef<StoreMessage> store, Recovered journal) {
         if (journal.group() == null || journal.incarnation() == null) {
             loaded.complete(null);
             return Behaviors.stopped();
@@ -118,7 +165,7 @@ public final class OfflineReplay {
         snapshots.tell(new SnapshotsMessage.LoadNewest(actor.getSelf()));
         return reporting()
                 .onMessage(SnapshotsMessage.Stored.class, stored -> {
-                    loaded.complete(new Loaded(replica, coder.tables(), stored));
+                    loaded.complete(new Loaded(store, replica, coder.tables(), stored));
                     return Behaviors.same();
                 })
                 .build();
@@ -136,6 +183,7 @@ public final class OfflineReplay {
     }
 
     private Behavior<GroupMessage> fail(String why) {
+        pages.add(new StoreMessage.EntriesRead(0, List.of(), why));
         loaded.completeExceptionally(new IllegalStateException(why));
         return Behaviors.stopped();
     }

@@ -49,15 +49,8 @@ public final class StoreActor {
     private final GroupSettings settings;
     private final ActorRef<GroupMessage> parent;
     private final GroupRecorder recorder;
-    private final long keptBytes;
 
-    private StoreActor(
-            String group,
-            GroupSettings settings,
-            ActorRef<GroupMessage> parent,
-            GroupRecorder recorder,
-            long keptBytes) {
-        this.keptBytes = keptBytes;
+    private StoreActor(String group, GroupSettings settings, ActorRef<GroupMessage> parent, GroupRecorder recorder) {
         this.group = group;
         this.settings = settings;
         this.parent = parent;
@@ -72,17 +65,7 @@ public final class StoreActor {
      */
     public static ActorRef<StoreMessage> spawn(
             ActorContext<GroupMessage> parent, String group, GroupSettings settings, GroupRecorder recorder) {
-        return spawn(parent, group, settings, recorder, Replay.STARTUP_BYTES);
-    }
-
-    /** The same, with the size of the committed entries that {@link StoreMessage.Loaded} may hold. */
-    public static ActorRef<StoreMessage> spawn(
-            ActorContext<GroupMessage> parent,
-            String group,
-            GroupSettings settings,
-            GroupRecorder recorder,
-            long keptBytes) {
-        StoreActor store = new StoreActor(group, settings, parent.getSelf(), recorder, keptBytes);
+        StoreActor store = new StoreActor(group, settings, parent.getSelf(), recorder);
         Props props = Props.create(Writer.class, store::started).withDispatcher(settings.dispatcher());
         return Adapter.toTyped(Adapter.actorOf(parent, props, "store"));
     }
@@ -169,7 +152,7 @@ public final class StoreActor {
     /** An inner class, because its superclass reads the plugin ids in its constructor. */
     private final class Writer extends PagedRecoveryActor {
         /** Null after recovery, because Log then owns the entries. */
-        private @Nullable Replay replay = new Replay(keptBytes);
+        private @Nullable Replay replay = new Replay(Replay.STARTUP_BYTES);
 
         private final Map<StoreMessage.Owner, Long> lastSequences = new EnumMap<>(StoreMessage.Owner.class);
         private @Nullable LastBallot ballot;

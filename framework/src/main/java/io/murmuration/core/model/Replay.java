@@ -24,6 +24,7 @@ public final class Replay {
     public static final long STARTUP_BYTES = 16 << 10;
 
     private final long keptBytes;
+    private final long keptFrom;
     private @Nullable UUID incarnation;
     private @Nullable UUID group;
     private Ballot ballot = Ballot.NONE;
@@ -50,7 +51,17 @@ public final class Replay {
 
     /** Creates a replay that keeps this much of the committed entries, and a {@link LogOutline} of the older ones. */
     public Replay(long keptBytes) {
+        this(keptBytes, Long.MAX_VALUE);
+    }
+
+    private Replay(long keptBytes, long keptFrom) {
         this.keptBytes = keptBytes;
+        this.keptFrom = keptFrom;
+    }
+
+    /** Creates a replay that keeps the entries from this index on, and those that are not committed. */
+    public static Replay keepingFrom(long index) {
+        return new Replay(0, index);
     }
 
     /**
@@ -80,7 +91,7 @@ public final class Replay {
         } else if (record instanceof StoreRecord.CommitNoted noted) {
             commit = Math.max(commit, noted.index());
             if (keptBytes < Long.MAX_VALUE) {
-                entries.evict(commit, keptBytes);
+                entries.evict(Math.min(commit, keptFrom - 1), keptBytes);
             }
         } else if (record instanceof StoreRecord.ResultsNoted noted) {
             results.add(noted);
