@@ -47,7 +47,12 @@ public final class LogDiskBudget {
             return true;
         }
 
-        long equalShare() {
+        /** What compaction aims at. The equal share applies only once the logs hold half of the budget. */
+        long routineShare() {
+            return held.get() > bytesMax / 2 ? equalShare() : limit();
+        }
+
+        private long equalShare() {
             return Math.max(Math.min(SHARE_BYTES_MIN, bytesMax), bytesMax / parts.get());
         }
 

@@ -50,12 +50,12 @@ public final class LogDriver {
         long now = host.nanos();
         perform(decide(message, now));
         if (disk.adjust(core.retainedBytes(), now)) {
-            perform(core.shareDisk(disk.equalShare(), disk.limit(), now));
+            perform(core.shareDisk(disk.routineShare(), disk.limit(), now));
         }
-        long share = memory.adjust(core.bytes() + core.queuedBytes());
+        long share = memory.adjust(core.chargedBytes());
         if (share != MemoryBudget.UNCHANGED) {
             perform(core.share(share, budget.isFull(), host.nanos()));
-            memory.count(core.bytes() + core.queuedBytes());
+            memory.count(core.chargedBytes());
         }
         timer.ensure(core.wakeAt());
     }

@@ -2,6 +2,7 @@ package io.murmuration.actor.replica;
 
 import com.typesafe.config.Config;
 import io.murmuration.actor.driver.LogDiskBudget;
+import io.murmuration.actor.memory.MemoryExtension;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -12,16 +13,34 @@ public final class NodeLogDiskBudget implements Extension {
 
     private static final long DEFAULT_BYTES = 2L << 30;
 
+    /** A follower accepts twice the limit, and the journal's files take up to three times their live records. */
+    private static final int VOLUME_DIVISOR = 8;
+
     private final LogDiskBudget budget;
 
     private NodeLogDiskBudget(Config config) {
         long bytes = config.getBytes(KEY);
         if (bytes != 0 && bytes < LogDiskBudget.SHARE_BYTES_MIN) {
             throw new IllegalArgumentException(
-                    KEY + " is " + bytes + "; it must be at least 1 MiB, or 0 for the larger of 2 GiB and the heap.");
+                    KEY + " is " + bytes + "; it must be at least 1 MiB, or 0 for a default that fits the volume.");
         }
-        budget = new LogDiskBudget(
-                bytes == 0 ? Math.max(DEFAULT_BYTES, Runtime.getRuntime().maxMemory()) : bytes);
+        budget = new LogDiskBudget(bytes == 0 ? defaultBytes(config) : bytes);
+    }
+
+    private static long defaultBytes(Config config) {
+        boolean embedded = config.getString("murmuration.journal-plugin").equals("murmuration.journal")
+                && config.hasPath("murmuration.data-dir");
+        return defaultBytes(
+                Runtime.getRuntime().maxMemory(),
+                embedded ? DataVolume.bytes(config) : 0,
+                config.getBytes(MemoryExtension.LOGS_KEY));
+    }
+
+    /** Never less than the logs of 0.3.0 could hold. A size of 0 is unknown or not set. */
+    static long defaultBytes(long heapBytes, long volumeBytes, long allGroupsBytes) {
+        long wanted = Math.max(DEFAULT_BYTES, heapBytes);
+        long fitting = volumeBytes > 0 ? Math.min(wanted, volumeBytes / VOLUME_DIVISOR) : wanted;
+        return Math.max(fitting, allGroupsBytes > 0 ? allGroupsBytes : heapBytes / 4);
     }
 
     public static LogDiskBudget of(ActorSystem<?> system) {

@@ -11,7 +11,6 @@ import io.murmuration.actor.table.TableEngine;
 import io.murmuration.actor.table.TableFiles;
 import io.murmuration.persistence.MurmurationStorage;
 import io.murmuration.persistence.directory.TableFolder;
-import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
@@ -85,11 +84,7 @@ public final class NodeTables implements Extension {
         if (config.getBytes(KEY_BYTES) > 0) {
             return config.getBytes(KEY_BYTES);
         }
-        File directory = new File(config.getString("murmuration.data-dir")).getAbsoluteFile();
-        while (!directory.exists() && directory.getParentFile() != null) {
-            directory = directory.getParentFile();
-        }
-        return directory.getTotalSpace() / 4;
+        return DataVolume.bytes(config) / 4;
     }
 
     /** The disk space for the idempotency keys of all tables. */

@@ -39,8 +39,8 @@ final class LogLimits {
         strict = enforced;
     }
 
-    void shareDisk(long equalShare, long bytesMax) {
-        diskShare = equalShare;
+    void shareDisk(long routineShare, long bytesMax) {
+        diskShare = routineShare;
         diskBytesMax = bytesMax;
     }
 
@@ -136,6 +136,11 @@ final class LogLimits {
                 && tail.bytesAfter(state.durability().durable()) <= waitingBytesMax()
                 && (tail.bytes() - unapplied) / 2 <= diskBytesMax
                 && tail.indexBytesAfter(0) <= bytesMax();
+    }
+
+    /** What a rollback would load into the heap, and only a new snapshot can free. */
+    long rollbackBytes() {
+        return mayOutgrowHeap() ? 0 : state.tail().bytesAfter(state.prefix().index());
     }
 
     private long waitingBytesMax() {

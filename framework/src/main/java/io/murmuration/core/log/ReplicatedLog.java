@@ -287,11 +287,11 @@ public final class ReplicatedLog {
     /**
      * Sets this log's share of the node's disk.
      *
-     * @param equalShare what each log would get if all needed it
+     * @param routineShare what snapshots and compaction keep the log well within
      * @param bytesMax that, or more while other logs leave room
      */
-    public List<Effect> shareDisk(long equalShare, long bytesMax, long now) {
-        state.limits().shareDisk(equalShare, bytesMax);
+    public List<Effect> shareDisk(long routineShare, long bytesMax, long now) {
+        state.limits().shareDisk(routineShare, bytesMax);
         state.memoryPolicy().compact(pin(now), now);
         return state.takeEffects();
     }
@@ -438,9 +438,9 @@ public final class ReplicatedLog {
         return state.tail().memoryBytes() + state.evictedHeapBytes();
     }
 
-    /** {@return the size of the proposals that are not in the log yet} */
-    public long queuedBytes() {
-        return proposals.queueBytes();
+    /** {@return what counts against the node's memory, which includes evicted entries that a rollback would load} */
+    public long chargedBytes() {
+        return Math.max(bytes(), state.limits().rollbackBytes()) + proposals.queueBytes();
     }
 
     /** {@return the limit of {@link #bytes}, as far as entries are committed and durable} */

@@ -23,4 +23,18 @@ class LogDiskBudgetTest {
         large.leave();
         assertThat(small.limit()).isEqualTo(100 * MIB);
     }
+
+    @Test
+    void idleLogsDoNotMakeABusyOneCompactUntilHalfOfTheBudgetIsHeld() {
+        LogDiskBudget budget = new LogDiskBudget(2_000 * MIB);
+        LogDiskBudget.Part busy = budget.join(0);
+        for (int i = 1; i < 1_000; i++) {
+            budget.join(0);
+        }
+        busy.adjust(1_000 * MIB, 0);
+        assertThat(busy.routineShare()).isEqualTo(2_000 * MIB);
+
+        busy.adjust(1_001 * MIB, 0);
+        assertThat(busy.routineShare()).isEqualTo(2 * MIB);
+    }
 }

@@ -157,6 +157,21 @@ class LogReadBackTest {
     }
 
     @Test
+    void evictedEntriesCountAgainstTheNodeWhileARollbackWouldLoadThem() {
+        JournaledLog old = new JournaledLog(FeatureLevel.CHECKED_REPLAY - 1);
+        for (JournaledLog each : List.of(old, rig)) {
+            each.write(50, BYTES);
+            each.perform(each.log.share(HEAP / 4, false, 0));
+            assertThat(each.log.bytes()).isLessThan(HEAP / 4);
+        }
+        assertThat(rig.log.chargedBytes()).isLessThan(HEAP / 4);
+        assertThat(old.log.chargedBytes()).isGreaterThan(50 * BYTES);
+
+        old.snapshot(LARGE);
+        assertThat(old.log.chargedBytes()).isLessThan(HEAP / 4);
+    }
+
+    @Test
     void aLogThatMayBeRolledBackIsCompactedAlthoughEvictionHasEndedTheScarcity() {
         ReplicatedLog log = Logs.committed(
                 Logs.entries(1, LongStream.generate(() -> 1).limit(500).toArray()), 500, LARGE);

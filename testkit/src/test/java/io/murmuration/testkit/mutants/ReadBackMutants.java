@@ -51,6 +51,9 @@ final class ReadBackMutants {
                 Mutant.of("reads shrink with the share", SOURCE, "a follower of many groups never catches up")
                         .patch("core/log/LogLimits.java", "Math.max(least,", "Math.max(0,")
                         .caughtByUnitTest(TEST + "aTinyShareDoesNotMakeReadsTiny"),
+                Mutant.of("eviction hides a log from the budget", SOURCE, "a rollback runs out of heap")
+                        .patch("core/log/LogLimits.java", "mayOutgrowHeap() ? 0 :", "true ? 0 :")
+                        .caughtByUnitTest(TEST + "evictedEntriesCountAgainstTheNodeWhileARollbackWouldLoadThem"),
                 Mutant.of("log evicts nothing", SOURCE, "it outgrows its share of the heap")
                         .patch("core/log/LogState.java", "memoryPolicy.evict();", "")
                         .withFaults("SCARCE_MEMORY")
