@@ -97,7 +97,7 @@ public final class SmallHeapNode {
         switch (load) {
             case ENTITIES -> fill(n -> put(n, 10_000, 0), n -> put(n, 0, 0));
             case TIMERS -> fill(n -> group(n).ask(new Hold(n, true)), n -> group(n).ask(new Hold(n, false)));
-            case KEYS -> fill(n -> group(n).ask("key-" + n, new Later("")), n -> group(n).ask(new Later("")));
+            case KEYS -> useKeys();
             case REQUESTS ->
                 assertThat(refusals(0, 2_500, n -> group(n).ask(new Put("k", 0, 0, "b".repeat(LARGE)))))
                         .allMatch(why -> why.contains("pending requests"));
@@ -118,6 +118,14 @@ public final class SmallHeapNode {
         assertThat(refusals(0, GROUPS, n -> group(n).admin().snapshot(Duration.ofMinutes(1))))
                 .isEmpty();
         assertThat(refusals(0, 1_000, addsNothing)).isEmpty();
+    }
+
+    private void useKeys() {
+        for (int from = 0; from < 400_000; from += 2_000) {
+            assertThat(refusals(from, 2_000, n -> group(n).ask("key-" + n, new Later(""))))
+                    .isEmpty();
+        }
+        assertThat(group(0).explain().toCompletableFuture().join().toString()).contains("for lack of memory");
     }
 
     private void read(Load load) {

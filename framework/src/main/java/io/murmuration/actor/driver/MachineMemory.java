@@ -116,6 +116,16 @@ final class MachineMemory implements DataRoom {
         return pool.held() > pool.limit() / 2;
     }
 
+    @Override
+    public boolean isNearlyFull() {
+        return pool.held() > pool.limit() / 8 * 7;
+    }
+
+    @Override
+    public long share() {
+        return pool.share();
+    }
+
     MemoryView view() {
         TableMemory tables = TableMemory.of(core.state());
         return node.view(tables.waits(TableMemory.Use.CHANGES) || tables.waits(TableMemory.Use.DRY_RUNS));

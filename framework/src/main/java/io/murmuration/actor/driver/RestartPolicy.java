@@ -53,10 +53,6 @@ final class RestartPolicy {
                 // The exception names the remedy. A restart is not safe, because the snapshot may have diverged too.
                 return DOWN.strip();
             }
-            if (cause instanceof TableFailed table && table.kind() == TableFailed.Kind.HEAP) {
-                // Each attempt would fill the heap of the other groups again.
-                return DOWN.strip();
-            }
             if (cause instanceof InvariantViolation) {
                 return "This replica's data contradicts itself, because of undetected corruption or a bug."
                         + DOWN

@@ -14,6 +14,7 @@ import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.table.TableEnvelope;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.Port;
 import io.murmuration.core.snapshot.Snapshots;
@@ -44,12 +45,16 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     /** A smaller download is not what fills the heap. */
     private static final long MEASURED_OFFSET_MIN = 1 << 20;
 
+    /** After this many downloads in a row without room, the replica stops, which reports the cause. */
+    private static final int ABANDONED_MAX = 2;
+
     private final ReplicaId replica;
     private final Snapshots core;
     private final ReplicaHost host;
     private final Storage storage;
     private final NodeMemory memory;
     private final WakeTimer timer;
+    private int abandoned;
     private @Nullable TableTransfers tables;
 
     /** What is being saved, if the machine has entities. */
@@ -114,6 +119,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         } else if (message instanceof SnapshotsMessage.Covered m) {
             return core.covered(m.index());
         } else if (message instanceof SnapshotsMessage.Installed m) {
+            abandoned = 0;
             if (tables != null) {
                 tables.installed();
             }
@@ -140,8 +146,13 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         host.accepted(wire);
         if (rpc instanceof SnapshotRpc.SnapshotChunk chunk
                 && chunk.offset() >= MEASURED_OFFSET_MIN
-                && (tables == null || !tables.isOnDisk())) {
-            memory.heap().requireRoomToLoad(0);
+                && (tables == null || !tables.isOnDisk())
+                && !memory.heap().canLoad(0)) {
+            List<Effect> effects = core.heapFull(now);
+            if (!effects.isEmpty() && ++abandoned > ABANDONED_MAX) {
+                throw TableFailed.heapFull();
+            }
+            return effects;
         }
         return core.receive(wire.from(), rpc, now);
     }

@@ -169,7 +169,8 @@ final class TableTransfers {
                 return;
             }
             closeServed();
-            served = new Served(id, new ChunkReader(export, pool::share));
+            // Reading a table again for a lost chunk is so slow that only a full pool justifies it.
+            served = new Served(id, new ChunkReader(export, () -> pool.isFull() ? pool.share() : Long.MAX_VALUE));
             owner.perform(core.opened(id, TableEnvelope.transferBytes(snapshot), clock.getAsLong()));
         });
     }

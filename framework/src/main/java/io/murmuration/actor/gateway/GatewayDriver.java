@@ -188,7 +188,13 @@ public final class GatewayDriver implements ClientDriver.Host {
         this.toOtherGateway = (to, wire) -> host.send(Endpoint.GATEWAY, to, wire);
         this.remoteQueries = evaluator == null
                 ? null
-                : new RemoteQueryHandler(node, evaluator, codec, toOtherGateway, context.replyBytesMax());
+                : new RemoteQueryHandler(
+                        node,
+                        evaluator,
+                        codec,
+                        toOtherGateway,
+                        context.replyBytesMax(),
+                        context.memory().pool(MemoryUse.REQUESTS));
         this.completions = new CompletionDispatcher(context.callers());
         this.answers = new AnswerWindow(context.memory().pool(MemoryUse.ANSWERS));
         this.client = new Client(context.client(), context.random());
@@ -567,6 +573,9 @@ public final class GatewayDriver implements ClientDriver.Host {
         verifier.stop(closeReason);
         waits.close(closeReason);
         answers.close();
+        if (remoteQueries != null) {
+            remoteQueries.close();
+        }
         completions.tell();
         stopped.complete(closeReason);
     }

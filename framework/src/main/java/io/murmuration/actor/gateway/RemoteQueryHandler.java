@@ -5,6 +5,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Refusal;
@@ -16,7 +17,7 @@ import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Peer;
 import io.murmuration.machine.Query;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +36,8 @@ final class RemoteQueryHandler {
     /** Twice the number of reads that may wait, so that this bound is reached only if decoding stalls. */
     static final int OPEN_MAX = 20_000;
 
+    private static final long TRACKING_BYTES = 384;
+
     /** Caps a client's timeout, because monotonic times are compared by their difference, which must not overflow. */
     private static final long TIMEOUT_MAX_MILLIS = TimeUnit.DAYS.toMillis(365);
 
@@ -43,7 +46,10 @@ final class RemoteQueryHandler {
     private final Codec codec;
     private final BiConsumer<String, Wire> toGateway;
     private final int replyBytesMax;
-    private final Set<QueryKey> inFlight = ConcurrentHashMap.newKeySet();
+    private final MemoryPool.Account memory;
+
+    /** What each query counts in {@link #memory}. */
+    private final Map<QueryKey, Long> inFlight = new ConcurrentHashMap<>();
 
     /**
      * Identifies a query in flight, to drop duplicates: a client that knows only this node resends while it waits. A
@@ -55,7 +61,13 @@ final class RemoteQueryHandler {
     private record Caller(UUID group, String node, ClientRpc.Query query) {}
 
     RemoteQueryHandler(
-            String node, QueryEvaluator evaluator, Codec codec, BiConsumer<String, Wire> toGateway, int replyBytesMax) {
+            String node,
+            QueryEvaluator evaluator,
+            Codec codec,
+            BiConsumer<String, Wire> toGateway,
+            int replyBytesMax,
+            MemoryPool requests) {
+        this.memory = requests.open();
         this.node = node;
         this.evaluator = evaluator;
         this.codec = codec;
@@ -91,10 +103,32 @@ final class RemoteQueryHandler {
             BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
         QueryKey key = new QueryKey(client, query.gatewayId(), query.id());
         Caller caller = new Caller(group, client, query);
+        if (inFlight.containsKey(key)) {
+            return;
+        }
+        // It is held encoded and decoded.
+        long bytes = TRACKING_BYTES + 2L * query.query().size();
         if (inFlight.size() >= OPEN_MAX) {
             refuse(caller, Refusal.OVERLOADED, "Too many queries are waiting to be decoded. Retry later.");
-        } else if (inFlight.add(key)) {
+        } else if (!memory.admits(bytes)) {
+            refuse(caller, Refusal.OVERLOADED, memory.pool().refuse());
+        } else {
+            memory.add(bytes);
+            inFlight.put(key, bytes);
             decoder.execute(() -> read(key, caller, now, reader));
+        }
+    }
+
+    /** A query that is being decoded never reaches a Gateway that has stopped, so this releases them all. */
+    void close() {
+        inFlight.keySet().forEach(this::release);
+        memory.close();
+    }
+
+    private void release(QueryKey key) {
+        Long bytes = inFlight.remove(key);
+        if (bytes != null) {
+            memory.add(-bytes);
         }
     }
 
@@ -104,13 +138,13 @@ final class RemoteQueryHandler {
         try {
             function = functionOf(query.query());
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError unknown) {
-            inFlight.remove(key);
+            release(key);
             send(caller, 0, new Reply.Declined(node + " cannot answer the query: " + QueryEvaluator.describe(unknown)));
             return;
         }
         PendingResult outcome = new PendingResult();
         outcome.stage().whenComplete((result, failure) -> {
-            inFlight.remove(key);
+            release(key);
             answer(caller, result, failure);
         });
         long timeoutMillis = Math.min(Math.max(1, query.timeoutMillis()), TIMEOUT_MAX_MILLIS);

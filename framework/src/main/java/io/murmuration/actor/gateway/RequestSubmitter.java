@@ -320,7 +320,7 @@ public final class RequestSubmitter {
         // Waiters have their own part of the budget, and an operator must get through an overload.
         long bytes = requests == null ? 0 : RequestInbox.size(asked) + TRACKING_BYTES;
         if (requests != null) {
-            if (!memory.admits(bytes) && stopped == null) {
+            if (!memory.admits(bytes) && stopped == null && !isIntervention(asked)) {
                 return refused(
                         requests,
                         new NotAppliedException.Overloaded(
@@ -342,6 +342,10 @@ public final class RequestSubmitter {
             failUnread(why);
         }
         return asked.outcome().stage();
+    }
+
+    private static boolean isIntervention(GatewayMessage.Asked asked) {
+        return asked instanceof GatewayMessage.Ask ask && Intervention.of(ask.command()) != null;
     }
 
     /** Returns null for an admin request or a wait, which are not recorded. */

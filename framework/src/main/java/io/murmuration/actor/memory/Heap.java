@@ -1,7 +1,5 @@
 package io.murmuration.actor.memory;
 
-import io.murmuration.core.model.table.TableFailed;
-
 /** Measures the heap. An estimate may refuse a command, but only a measurement stops a replica. Thread-safe. */
 @FunctionalInterface
 public interface Heap {
@@ -13,10 +11,13 @@ public interface Heap {
     /** Whether these bytes would leave a part of the heap free. It may run a garbage collection to find out. */
     boolean fits(long bytes, int sparePercent);
 
-    /** Stops the replica unless there is room to load more of a snapshot, which may take nearly all of the heap. */
-    default void requireRoomToLoad(long bytes) {
-        if (!fits(bytes, SNAPSHOT_SPARE_PERCENT)) {
-            throw TableFailed.heapFull();
-        }
+    /** Whether there is room to load more of a snapshot, which may take nearly all of the heap. */
+    default boolean canLoad(long bytes) {
+        return fits(bytes, SNAPSHOT_SPARE_PERCENT);
+    }
+
+    /** Whether there is room to encode a snapshot. That is routine, so it measures only on a sign of a shortage. */
+    default boolean canEncode(long bytes) {
+        return fits(bytes, SNAPSHOT_SPARE_PERCENT);
     }
 }

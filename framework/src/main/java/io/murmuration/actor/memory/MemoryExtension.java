@@ -27,7 +27,12 @@ public final class MemoryExtension implements Extension {
         }
         long total = bytes == 0 ? heap / 4 * 3 : bytes;
         boolean onDisk = config.getString("murmuration.entities.storage").equals("disk");
-        memory = new NodeMemory(() -> total, logs == 0 ? heap / 4 : logs, onDisk, new JvmHeap(), System::nanoTime);
+        memory = new NodeMemory(
+                () -> total, logs == 0 ? heap / 4 : logs, onDisk, new JvmHeap(this::dataIsFull), System::nanoTime);
+    }
+
+    private boolean dataIsFull() {
+        return memory.pool(MemoryUse.DATA).isFull();
     }
 
     /** Throws {@link IllegalArgumentException} if a setting is out of range. */

@@ -177,6 +177,11 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                         + FeatureLevel.CHECKED_REPLAY
                         + ". If they have, raise murmuration.entities.key-bytes-max on all of them"
                 : "Raise the size in retainingKeys";
+        if (limit.lowered()) {
+            remedy = "The leader has lowered the limit for lack of memory. Raise the heap (and"
+                    + " murmuration.heap-bytes-max, if it is set) on all members"
+                    + (limit.followsDisk() ? ", set murmuration.entities.storage = disk on them" : "");
+        }
         return String.format(
                 Locale.ROOT,
                 "The idempotency keys have reached their limit (count %,d, limit %,d bytes). %s %s, or shorten the"

@@ -20,18 +20,23 @@ public final class ChunkReader implements AutoCloseable {
 
     private static final int SKIP_BYTES = (1 << 20) - 64;
 
-    private record Position(TableExport.Stream stream, TreeMap<Long, byte[]> kept) {}
+    private record Position(TableExport.Stream stream, TreeMap<Long, byte[]> kept) {
+        long bytes() {
+            return kept.values().stream().mapToLong(chunk -> chunk.length).sum();
+        }
+    }
 
     private final TableExport export;
 
     /** The most recent requester last. */
     private final Map<String, Position> positions = new LinkedHashMap<>(4, 0.75f, true);
 
-    /** Takes over the export. */
+    /** For each node. A download fits its window to a quarter of its own share of the budget. */
     private final LongSupplier keptBytesMax;
 
     private volatile long keptBytes;
 
+    /** Takes over the export. */
     public ChunkReader(TableExport export, LongSupplier keptBytesMax) {
         this.keptBytesMax = keptBytesMax;
         this.export = export;
@@ -91,14 +96,10 @@ public final class ChunkReader implements AutoCloseable {
         if (position.kept().size() > KEPT_CHUNKS) {
             position.kept().pollFirstEntry();
         }
-        long bytes = positions.values().stream()
-                .flatMap(each -> each.kept().values().stream())
-                .mapToLong(kept -> kept.length)
-                .sum();
-        while (bytes > keptBytesMax.getAsLong() && position.kept().size() > 1) {
-            bytes -= position.kept().pollFirstEntry().getValue().length;
+        while (position.bytes() > keptBytesMax.getAsLong() && position.kept().size() > 1) {
+            position.kept().pollFirstEntry();
         }
-        keptBytes = bytes;
+        keptBytes = positions.values().stream().mapToLong(Position::bytes).sum();
         return chunk;
     }
 

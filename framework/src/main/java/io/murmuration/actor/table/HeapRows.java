@@ -4,6 +4,7 @@ import io.murmuration.actor.memory.Heap;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.TableEnvelope;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.spi.KeyTree;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,9 @@ final class HeapRows implements Consumer<Row> {
         unmeasured += ROW_OVERHEAD + Row.size(row.key(), row.value());
         if (unmeasured >= MEASURE_EVERY_BYTES) {
             unmeasured = 0;
-            heap.requireRoomToLoad(nodes.size() * NODE_BYTES);
+            if (!heap.canLoad(nodes.size() * NODE_BYTES)) {
+                throw TableFailed.heapFull();
+            }
         }
     }
 

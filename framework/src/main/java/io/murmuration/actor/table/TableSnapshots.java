@@ -116,7 +116,7 @@ public final class TableSnapshots implements AutoCloseable {
             }
             // One at a time, so that two snapshots do not count on the same room.
             synchronized (heap) {
-                if (!heap.fits(writer.size(), Heap.SNAPSHOT_SPARE_PERCENT)) {
+                if (!heap.canEncode(writer.size())) {
                     throw new Codec.CodecException("the heap has no room for its " + writer.size() + " bytes", null);
                 }
                 return writer.rest(settings.bytesMax());

@@ -330,8 +330,10 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
     }
 
     @Override
-    public @Nullable String whyNoRoom(long bytes) {
+    public @Nullable String whyNoRoom(long bytes, boolean established) {
         return memory.admits(bytes)
+                        || (established
+                                && memory.pool().held() + bytes <= memory.pool().limit())
                 ? null
                 : "A wait for a query of group " + group() + " was refused. "
                         + memory.pool().refuse();

@@ -438,7 +438,7 @@ public final class AppliedState<S> {
         }
         Folded<S> folded = folded(id, now, command);
         if (growth != null) {
-            growth.admit(this, folded.result().state(), folded.actions());
+            growth.admit(this, folded.command(), folded.result().state(), folded.actions());
         }
         sent.requireDeliverable(folded.actions(), codec);
         return commit(id, now, admitted(folded), answers, () -> {});

@@ -16,4 +16,14 @@ public interface DataRoom {
     default boolean isScarce() {
         return false;
     }
+
+    /** Whether the node will soon refuse data. */
+    default boolean isNearlyFull() {
+        return false;
+    }
+
+    /** The node's limit, divided equally among its replicas. */
+    default long share() {
+        return Long.MAX_VALUE;
+    }
 }

@@ -5,6 +5,9 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Action;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.spi.Relayed;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +34,14 @@ public final class GrowthCheck {
     }
 
     private final DataRoom room;
+    private final boolean keysYield;
     private @Nullable Encoded command;
 
     /** What dry runs have written. The applied state may hold its own copy of that. */
     private long duplicatedBytes;
 
-    public GrowthCheck(DataRoom room) {
+    public GrowthCheck(DataRoom room, MachineOptions options) {
+        this.keysYield = HeapData.keysYield(options);
         this.room = room;
     }
 
@@ -51,7 +56,8 @@ public final class GrowthCheck {
     }
 
     /** Throws {@link NoRoom}. It is called before the fold's result takes effect. */
-    void admit(AppliedState<?> before, @Nullable Object after, List<ManagedTables.Prepared> actions) {
+    void admit(
+            AppliedState<?> before, Command<?> folded, @Nullable Object after, List<ManagedTables.Prepared> actions) {
         RowTable table = after == null ? null : RowTable.of(after);
         long growth = HeapData.of(table) - HeapData.of(before.table());
         long written = 0;
@@ -62,9 +68,10 @@ public final class GrowthCheck {
             long keys = growth < 0 ? 0 : keyBytes();
             written += keys;
             // At the limit of the retention, a new key replaces the oldest.
-            growth += before.managed().keys.hasRoom(keys, Long.MAX_VALUE) ? keys : 0;
+            growth += !keysYield && before.managed().keys.hasRoom(keys, Long.MAX_VALUE) ? keys : 0;
         }
-        String why = growth > 0 ? room.growTo(HeapData.of(before) + growth) : null;
+        // Only its delivery frees a sent command, so refusing it could keep the memory full for ever.
+        String why = !(folded instanceof Relayed<?>) && growth > 0 ? room.growTo(HeapData.of(before) + growth) : null;
         if (why != null) {
             throw new NoRoom(why);
         }

@@ -3,6 +3,7 @@ package io.murmuration.core.apply;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.HeapTimers;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.MachineOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ public final class HeapData {
     }
 
     /** Whether the state's timers, effects and keys are in the heap. */
-    static boolean holdsItems(AppliedState<?> state) {
+    public static boolean holdsItems(AppliedState<?> state) {
         RowTable table = state.table();
         return !state.managed().areRows() || table == null || table.backing() == null;
     }
@@ -50,5 +51,10 @@ public final class HeapData {
     /** A timer, an effect or a key. */
     static long ofItem(String key, @Nullable Encoded value) {
         return ITEM_OVERHEAD + COPIES * ((long) key.length() + (value == null ? 0 : value.size()));
+    }
+
+    /** Whether a shortage of memory drops the machine's oldest keys, instead of refusing new ones. */
+    public static boolean keysYield(MachineOptions options) {
+        return !options.refusesKeys() && !options.limitsKeyBytes();
     }
 }

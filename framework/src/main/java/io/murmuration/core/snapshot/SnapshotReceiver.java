@@ -307,4 +307,13 @@ final class SnapshotReceiver {
     void limitBuffer(long bytes) {
         bufferBytes = bytes;
     }
+
+    /** Drops a download that is still receiving chunks. */
+    void abandon(String why, long now) {
+        SnapshotDownload receiving = in(SnapshotDownload.Phase.BYTES);
+        if (receiving != null) {
+            receiving.gone();
+            importFailed(number, why, now);
+        }
+    }
 }

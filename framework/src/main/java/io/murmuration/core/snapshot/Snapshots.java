@@ -512,4 +512,10 @@ public final class Snapshots {
             out.emit(new Effect.DeleteBelow(Math.min(covered, newest.id().index())));
         }
     }
+
+    /** Frees the chunks of a download, which starts again later. Returns no effects if none is receiving chunks. */
+    public List<Effect> heapFull(long now) {
+        receiver.abandon("It does not fit in the heap. If this recurs, raise the heap.", now);
+        return out.take();
+    }
 }

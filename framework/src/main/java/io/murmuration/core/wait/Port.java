@@ -17,8 +17,11 @@ public interface Port {
     /** Reports the heap that the group's waiters take. */
     default void holds(long bytes) {}
 
-    /** Says why the node has no room for this many more bytes, as a sentence; null if it has. */
-    default @Nullable String whyNoRoom(long bytes) {
+    /**
+     * Says why the node has no room for this many more bytes, as a sentence; null if it has. Established waiters may
+     * use room that new ones may not.
+     */
+    default @Nullable String whyNoRoom(long bytes, boolean established) {
         return null;
     }
 

@@ -74,7 +74,8 @@ final class WaiterTable {
             waiter.refuse(true, tooLarge());
             return;
         }
-        String noRoom = port.whyNoRoom(WAITER_BYTES + (watched == null ? COPIES * (long) waiter.query.size() : 0));
+        String noRoom =
+                port.whyNoRoom(WAITER_BYTES + (watched == null ? COPIES * (long) waiter.query.size() : 0), false);
         if (noRoom != null) {
             waiter.refuse(true, noRoom);
             return;
@@ -153,7 +154,8 @@ final class WaiterTable {
             watched.latest = answer;
             watched.index = index;
             watched.acceptedAt = tick();
-            String noRoom = bytes > before ? port.whyNoRoom(COPIES * (bytes - before)) : null;
+            String noRoom =
+                    bytes > before ? port.whyNoRoom(COPIES * (bytes - before), !watched.parked.isEmpty()) : null;
             report();
             if (bytes > before && bytes > settings.bytesMax()) {
                 overloaded(watched, tooLarge());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.table.TableFailed;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.StreamCorruptedException;
@@ -69,5 +70,10 @@ class RestartPolicyTest {
         one.initCause(two);
 
         assertThat(RestartPolicy.staysDown(one)).isNull();
+    }
+
+    @Test
+    void aFullHeapIsTriedAgain() {
+        assertThat(RestartPolicy.staysDown(TableFailed.heapFull())).isNull();
     }
 }

@@ -26,10 +26,15 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.gateway.GatewayFixture.Add;
 import io.murmuration.actor.gateway.GatewayFixture.Put;
 import io.murmuration.actor.gateway.GatewayFixture.Strange;
+import io.murmuration.actor.memory.Heap;
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.actor.memory.NodeMemory;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.election.Health;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
+import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Opened;
 import io.murmuration.core.model.ClientRpc.Outcome;
@@ -40,6 +45,7 @@ import io.murmuration.core.model.ClientRpc.ReadReady;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
@@ -50,6 +56,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -613,5 +620,26 @@ class GatewayTest {
     private void confirm(long index) {
         ReadIndex asked = fixture.next("n2", ReadIndex.class);
         fixture.answer("n2", new ReadReady(asked.gatewayId(), asked.id(), index));
+    }
+
+    @Test
+    void anInterventionPassesWhenRequestsFillTheirMemory() {
+        GatewayFixture full = new GatewayFixture(KIT, new GatewayFixture.TextCodec());
+        NodeMemory memory = new NodeMemory(() -> 1_000, 1_000, false, Heap.UNLIMITED, () -> 0);
+        memory.pool(MemoryUse.REQUESTS).open().add(1_000);
+        GatewayHandle handle = new GatewayHandle(
+                new ActorPort(full.inSession().gateway), new CompletableFuture<>(), GroupRecorder.disabled(), memory);
+        RequestSubmitter submitter = new RequestSubmitter(
+                "bank",
+                handle,
+                GatewayFixture.MACHINE.commands(),
+                new GatewayFixture.TextCodec(),
+                full.settings,
+                Runnable::run);
+
+        assertThat(submitter.ask(new Add(1), Duration.ofMinutes(1))).isCompletedExceptionally();
+        assertThat(submitter.intervene(new Intervention(Intervention.Kind.DISCARD_TIMER, "t"), Duration.ofMinutes(1)))
+                .isNotDone();
+        assertThat(full.next("n2", ClientRpc.Propose.class).session()).isEqualTo(40);
     }
 }

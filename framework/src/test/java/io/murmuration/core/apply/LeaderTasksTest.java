@@ -4,6 +4,7 @@ import static io.murmuration.core.apply.Scripted.mail;
 import static io.murmuration.core.apply.Scripted.timer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.Scripted.Sent;
 import io.murmuration.core.apply.leader.DeliveryLimits;
 import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.LeaderPort;
@@ -17,6 +18,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Action;
+import io.murmuration.machine.Applied;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +31,12 @@ import org.junit.jupiter.api.Test;
 class LeaderTasksTest {
     private static final long MS = 1_000_000;
     private static final Payload TICK = new Payload.Tick();
+    private static final DataRoom FULL = new DataRoom() {
+        @Override
+        public String growTo(long bytes) {
+            return "Full.";
+        }
+    };
 
     private final List<Payload> appended = new ArrayList<>();
     private final List<LeaderPort.Attempt> started = new ArrayList<>();
@@ -370,14 +378,9 @@ class LeaderTasksTest {
 
     @Test
     void withoutMemoryOnlyCommandsThatAddDataAreRefused() {
-        lead(new Scripted());
+        lead(new Scripted(StateMachine.Builder::refusingKeysWhenFull));
         group.apply(group.proposed("set", timer("a", 9_000, "a"), timer("b", 9_000, "b")));
-        tasks.limitData(new DataRoom() {
-            @Override
-            public String growTo(long bytes) {
-                return "Full.";
-            }
-        });
+        tasks.limitData(FULL);
         long first = group.machine.applied().index() + 1;
 
         DryRun.Result result = dryRun(
@@ -392,5 +395,27 @@ class LeaderTasksTest {
         assertThat(result.replaced()).containsOnlyKeys(first, first + 1, first + 2);
         assertThat(((Payload.Aborted) result.replaced().get(first)).reply())
                 .isEqualTo(new Reply.Aborted(Cause.BACKLOG_FULL, GrowthCheck.REFUSAL + "Full."));
+    }
+
+    @Test
+    void withoutMemoryAKeyPassesIfOlderOnesMayBeDropped() {
+        tasks.limitData(FULL);
+
+        assertThat(dryRun(group.keyed("key", "keyed")).replaced()).isEmpty();
+    }
+
+    @Test
+    void withoutMemoryASentCommandIsStillDelivered() {
+        lead(new Scripted(
+                Scripted.StepOrSent.class,
+                builder -> builder.on(
+                        Sent.class,
+                        (state, sent, meta) -> Applied.of(state).withActions(List.of(timer("t", 9_000, "t"))))));
+        tasks.limitData(FULL);
+
+        assertThat(dryRun(group.proposed(Till.CODEC.encode(new Sent("add", "g"))))
+                        .replaced())
+                .isEmpty();
+        assertThat(tasks.latest().managed().timers.count()).isEqualTo(1);
     }
 }

@@ -14,6 +14,7 @@ import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.Relayed;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,12 @@ final class Scripted {
     static final long START = 1_000_000;
 
     /** Appends its name to the state, and replies with the new length. Throws if its name is in {@link #throwing}. */
-    record Step(String name) implements Command<Integer>, Serializable {}
+    record Step(String name) implements StepOrSent, Command<Integer>, Serializable {}
+
+    /** A test that covers it adds its fold. */
+    record Sent(String command, String receiver) implements StepOrSent, Relayed<String>, Command<Void>, Serializable {}
+
+    sealed interface StepOrSent {}
 
     record Mail(String text) implements Serializable {}
 
@@ -72,6 +78,10 @@ final class Scripted {
     }
 
     Scripted(UnaryOperator<StateMachine.Builder<List<String>>> options) {
+        this(Step.class, options);
+    }
+
+    Scripted(Class<?> commands, UnaryOperator<StateMachine.Builder<List<String>>> options) {
         StateMachine<List<String>> folds = options.apply(StateMachine.startingFrom(List.<String>of()))
                 .emitting(Mail.class)
                 .on(Step.class, (state, step, meta) -> {
@@ -82,7 +92,7 @@ final class Scripted {
                             .toList();
                     return Applied.of(next, next.size()).withActions(script.getOrDefault(step.name(), List.of()));
                 })
-                .covering(Step.class);
+                .covering(commands);
         blueprint = new Blueprint<>(
                         "g", Till.SELF, folds, new Release(), MachineSettings.DEFAULT.withWatchBytes(1 << 20))
                 .withId(GROUP);

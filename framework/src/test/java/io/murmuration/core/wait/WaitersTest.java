@@ -32,6 +32,7 @@ final class WaitersTest {
     private int admitted;
     private long pauseNanos;
     private boolean voter;
+    private boolean nearlyFull;
     private String hanging = "";
 
     private record Sent(long number, Encoded query) {
@@ -41,6 +42,11 @@ final class WaitersTest {
     }
 
     private final class Recording implements Port {
+        @Override
+        public String whyNoRoom(long bytes, boolean established) {
+            return nearlyFull && !established ? "Full." : null;
+        }
+
         @Override
         public QueryReader reader(Encoded query) {
             return new QueryReader() {
@@ -492,5 +498,19 @@ final class WaitersTest {
         assertThat(probe.seen).containsExactly("none", "expired");
         assertThat(wakeAt).isEqualTo(Long.MAX_VALUE);
         assertThat(admitted).isZero();
+    }
+
+    @Test
+    void anAnswerMayGrowWhileNewWaitersAreRefused() {
+        replicaIs(true);
+        Probe established = start("a");
+        runReplica();
+        nearlyFull = true;
+
+        apply("a", "a longer answer");
+        runReplica();
+
+        assertThat(established.seen).containsExactly("none", "a longer answer");
+        assertThat(start("b").seen).containsExactly("overloaded");
     }
 }

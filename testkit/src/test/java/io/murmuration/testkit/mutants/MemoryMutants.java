@@ -30,6 +30,9 @@ final class MemoryMutants {
                         .patch("core/apply/GrowthCheck.java", "growth > 0 ?", "growth != 0 ?")
                         .caughtByUnitTest("io.murmuration.core.apply.LeaderTasksTest"
                                 + "#withoutMemoryOnlyCommandsThatAddDataAreRefused"),
+                Mutant.of("budget leaves an idle group's keys", SOURCE, "they block other groups for ever")
+                        .patch("core/apply/leader/KeyPressure.java", "return SWEEP;", "return List.of();")
+                        .caughtByUnitTest(TESTS + "KeyPressureTest#anIdleGroupFreesItsReplies"),
                 Mutant.of("budget ignored after a recovery", SOURCE, "the replay exhausts the heap")
                         .patch("core/apply/Succession.java", "release(state);", "")
                         .caughtByUnitTest(TESTS + "TableOnDiskTest#theReplayOfARecoveredGroupWritesItsChanges"),

@@ -22,9 +22,9 @@ public final class DryRunCopy {
         this.failure = failure;
     }
 
-    /** May be slow, and may run on any thread while folding is paused. */
-    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image, SentCommands sent) {
-        return completing(image.state(), blueprint.codec(), () -> {
+    /** May be slow, and may run on any thread while folding is paused. A mutable state must fit {@code bytesMax}. */
+    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image, SentCommands sent, long bytesMax) {
+        return completing(image.state(), blueprint.codec(), bytesMax, () -> {
             AppliedState<S> copy = new AppliedState<>(
                     blueprint.forDryRuns(), image.members(), blueprint.machine().initial());
             copy.restore(image);
@@ -36,11 +36,12 @@ public final class DryRunCopy {
     }
 
     /** Like {@link #of}, for a copy that lacks only the application's state. Takes no time for its timers and keys. */
-    static DryRunCopy completing(Object original, Codec codec, Supplier<AppliedState<?>> rest) {
+    static DryRunCopy completing(Object original, Codec codec, long bytesMax, Supplier<AppliedState<?>> rest) {
         try {
             boolean mutable = !codec.isImmutable(original);
+            Object state = mutable ? codec.decodeState(codec.encodeState(original, bytesMax)) : original;
             AppliedState<?> copy = rest.get();
-            copy.replaceState(mutable ? codec.decodeState(codec.encodeState(original, Long.MAX_VALUE)) : original);
+            copy.replaceState(state);
             return new DryRunCopy(copy, mutable, null);
         } catch (Exception | StackOverflowError | AssertionError | LinkageError failure) {
             return new DryRunCopy(null, true, failure);

@@ -43,6 +43,8 @@ final class DryRuns {
     private static final Reply.Aborted POSTPONED = new Reply.Aborted(Cause.BACKLOG_FULL, "");
 
     private static final long REPLY_BYTES_MAX = 32 << 10;
+    private static final long COPY_BYTES_MIN = 16 << 10;
+    private static final long COPY_BYTES_MAX = 1 << 20;
 
     private final Blueprint<?> blueprint;
     private final AppliedState<?> committed;
@@ -51,7 +53,7 @@ final class DryRuns {
     private final LeaderPort port;
     private final BiConsumer<Payload.EffectCompleted, String> resultRefused;
     private DataRoom room = DataRoom.UNLIMITED;
-    private GrowthCheck growth = new GrowthCheck(room);
+    private GrowthCheck growth;
     private long repliesEvictedAt;
     private @Nullable DryRun request;
     private @Nullable DryRunCopy copy;
@@ -77,6 +79,7 @@ final class DryRuns {
         this.sent = sent;
         this.withheld = withheld;
         this.port = port;
+        this.growth = new GrowthCheck(room, blueprint.machine().options());
     }
 
     /** Replaces any earlier request, which Log no longer waits for. */
@@ -122,7 +125,7 @@ final class DryRuns {
             state.keepResultsIn(committed, !result.mutable);
         }
         if (state != null) {
-            growth = new GrowthCheck(room);
+            growth = new GrowthCheck(room, blueprint.machine().options());
             state.limitGrowth(growth);
             repliesEvictedAt = -REPLY_BYTES_MAX;
         }
@@ -193,16 +196,24 @@ final class DryRuns {
     }
 
     private Supplier<DryRunCopy> job() {
+        long bytesMax = copyBytesMax();
         AppliedState<?> rest = tainted;
         tainted = null;
         if (rest != null
                 && rest.applied().equals(committed.applied())
                 && !committed.managed().areRows()) {
             Object original = committed.state();
-            return () -> DryRunCopy.completing(original, blueprint.codec(), () -> rest);
+            return () -> DryRunCopy.completing(original, blueprint.codec(), bytesMax, () -> rest);
         }
         Image<?> image = committed.image();
-        return () -> DryRunCopy.of(blueprint, image, sent);
+        return () -> DryRunCopy.of(blueprint, image, sent, bytesMax);
+    }
+
+    /** Dry runs that only protect the heap must not fill it. A decoded state takes many times its encoded size. */
+    private long copyBytesMax() {
+        return blueprint.machine().options().needsDryRun()
+                ? Long.MAX_VALUE
+                : Math.max(COPY_BYTES_MIN, Math.min(COPY_BYTES_MAX, room.share() / 128));
     }
 
     private DryRun.Result run(DryRun next, AppliedState<?> state, boolean mutable) {

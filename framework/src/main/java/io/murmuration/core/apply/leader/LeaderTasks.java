@@ -37,6 +37,7 @@ public final class LeaderTasks {
     private final AppliedState<?> state;
     private final MachineOptions options;
     private final KeyRetention retention;
+    private final KeyPressure pressure;
     private final LeaderPort port;
     private final WithheldEntities withheld = new WithheldEntities();
     private final DryRuns dryRuns;
@@ -67,6 +68,7 @@ public final class LeaderTasks {
         this.state = machine.appliedState();
         this.options = machine.blueprint().machine().options();
         this.retention = new KeyRetention(machine.blueprint(), state, port);
+        this.pressure = new KeyPressure(state, options);
         this.port = port;
         this.deliveries = new Deliveries(machine.blueprint(), state, limits, port);
         this.dryRuns = new DryRuns(
@@ -87,6 +89,7 @@ public final class LeaderTasks {
                 || dryRuns.isRequested()
                 || tables.timers.count() > 0
                 || tables.effects.count() > 0
+                || pressure.applies()
                 || !retention.wanted().equals(tables.keys.retention());
     }
 
@@ -104,6 +107,7 @@ public final class LeaderTasks {
     /** Ends all tasks, because leadership has ended, a snapshot has replaced the state, or the replica stops. */
     public void stop() {
         deliveries.end();
+        pressure.end();
         ticks = null;
         requestedRetention = null;
         if (resumes != null) {
@@ -127,9 +131,10 @@ public final class LeaderTasks {
         retention.reported(from, bytes);
     }
 
-    /** Makes dry runs refuse commands for whose data the node has no room. */
+    /** Makes dry runs refuse commands for whose data the node has no room, and idempotency keys give way. */
     public void limitData(DataRoom room) {
         dryRuns.limitData(room);
+        pressure.limitData(room);
     }
 
     /** {@return the state after the last dry run, or else the applied one} */
@@ -207,7 +212,8 @@ public final class LeaderTasks {
             deliveries.begin(now);
         }
         if (ticks != null && resumes != null) {
-            logRetention();
+            unsent.addAll(pressure.step(now));
+            logRetention(now);
             unsent.addAll(resumes.step());
             unsent.addAll(Collections.nCopies(ticks.step(now, millis), TICK));
             deliveries.step(now);
@@ -217,12 +223,12 @@ public final class LeaderTasks {
     }
 
     /** Requests one change at a time. A machine that refuses keys gets a lower limit only once its keys fit. */
-    private void logRetention() {
+    private void logRetention(long now) {
         ManagedState.Retention logged = state.managed().keys.retention();
         if (requestedRetention != null && !requestedRetention.equals(logged)) {
             return;
         }
-        ManagedState.Retention wanted = retention.wanted();
+        ManagedState.Retention wanted = pressure.limit(retention.wanted(), now);
         if (options.refusesKeys() && !dryRuns.latest().managed().keys.hasRoom(0, wanted.bytes())) {
             wanted = new ManagedState.Retention(wanted.millis(), logged.bytes());
         }
@@ -248,7 +254,9 @@ public final class LeaderTasks {
     public long wakeAt() {
         return ticks == null
                 ? Deadline.NEVER
-                : Deadline.earlier(Deadline.earlier(ticks.wakeAt(), retryAt), deliveries.wakeAt());
+                : Deadline.earlier(
+                        Deadline.earlier(ticks.wakeAt(), retryAt),
+                        Deadline.earlier(deliveries.wakeAt(), pressure.wakeAt()));
     }
 
     /** {@return a view at the given monotonic and wall-clock time} */

@@ -145,6 +145,10 @@ final class ManagedObserver {
         boolean reached = oldestMillis <= keys.retention().millis()
                 && !keys.hasRoom(IdempotencyKeys.KEY_OVERHEAD + Keys.LENGTH_MAX, bytesMax);
         return new ManagedView.KeyLimit(
-                keys.retention(), reached, options.refusesKeys(), options.entities() && !options.limitsKeyBytes());
+                keys.retention(),
+                reached,
+                options.refusesKeys(),
+                options.entities() && !options.limitsKeyBytes(),
+                KeyPressure.hasLowered(options, keys));
     }
 }

@@ -70,10 +70,12 @@ public record ManagedView(
      * @param reached whether a new key may drop another early, or be refused
      * @param refuses whether the machine refuses it
      * @param followsDisk whether disk space on all members raises the limit
+     * @param lowered whether the leader has lowered it for lack of memory
      */
-    public record KeyLimit(ManagedState.Retention retention, boolean reached, boolean refuses, boolean followsDisk) {
+    public record KeyLimit(
+            ManagedState.Retention retention, boolean reached, boolean refuses, boolean followsDisk, boolean lowered) {
         /** The limit of a Machine that has applied nothing. */
-        public static final KeyLimit NONE = new KeyLimit(ManagedState.Retention.INITIAL, false, false, false);
+        public static final KeyLimit NONE = new KeyLimit(ManagedState.Retention.INITIAL, false, false, false, false);
     }
 
     /** {@return for how long a retry is recognized} */

@@ -21,6 +21,9 @@ public final class RowKeys implements IdempotencyKeys {
     /** More than an entry can add. Replicas compare their rows, so it must never change. */
     private static final int DELETIONS_PER_ENTRY = 8;
 
+    /** It must never change either. */
+    private static final int EVICTED_BYTES_PER_ENTRY = 4 << 10;
+
     private final ManagedRows rows;
     private Retention retention;
 
@@ -130,8 +133,14 @@ public final class RowKeys implements IdempotencyKeys {
         return key;
     }
 
-    /** Deletes the rows of a few dropped keys. Called once after each entry. */
+    /**
+     * Deletes the rows of a few dropped keys, and then the replies beyond a lowered limit. Called once after each
+     * entry.
+     */
     public void deleteDropped() {
+        if (first >= retainedFrom && bytes() > retention.bytes()) {
+            evictReplies(EVICTED_BYTES_PER_ENTRY);
+        }
         for (int left = DELETIONS_PER_ENTRY; left > 0 && count > 0; left--) {
             if (first >= retainedFrom && oldestMillis >= retainedSinceMillis) {
                 return;
@@ -197,5 +206,10 @@ public final class RowKeys implements IdempotencyKeys {
             return !isRetained(RowKind.numberIn(row.key(), 1), key) || all.add(key);
         });
         return all;
+    }
+
+    @Override
+    public boolean exceedsLimit() {
+        return first < retainedFrom || bytes() > retention.bytes();
     }
 }

@@ -73,4 +73,9 @@ public interface IdempotencyKeys {
 
     /** Returns all retained keys, oldest first. */
     List<ManagedState.Key> copy();
+
+    /** Whether it still stores keys or replies beyond its size limit, which later entries delete. */
+    default boolean exceedsLimit() {
+        return false;
+    }
 }

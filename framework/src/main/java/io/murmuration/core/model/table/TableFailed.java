@@ -14,7 +14,7 @@ public final class TableFailed extends RuntimeException {
         DISK,
         /** The replica has stopped, or has moved on to a later state. */
         CLOSED,
-        /** The replica's data does not fit in the heap, so it stays down until the process restarts. */
+        /** The replica's data does not fit in the heap, which may pass, so it restarts with a back-off. */
         HEAP
     }
 
@@ -42,7 +42,8 @@ public final class TableFailed extends RuntimeException {
     public static TableFailed heapFull() {
         return new TableFailed(
                 Kind.HEAP,
-                "This replica's data does not fit in the heap. What it has stored is intact. Restart the node with a"
+                "This replica's data does not fit in the heap. What it has stored is intact. If this persists,"
+                        + " restart the node with a"
                         + " larger heap, or with murmuration.entities.storage = disk if the machine has entities.",
                 null);
     }

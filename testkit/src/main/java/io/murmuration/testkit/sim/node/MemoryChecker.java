@@ -54,11 +54,12 @@ final class MemoryChecker {
 
     /** Called when a Gateway has admitted a request, which may pass the limit only as the last one. */
     void admitted(SimNode node, long heldBefore) {
-        // The reserved quarter stays available after a large request has filled the rest.
+        // The reserved quarter stays available after a large request has filled the rest. A lone group's callers
+        // share it with the queries of other nodes.
         long bytes = held(MemoryUse.REQUESTS) - heldBefore;
         long limit = limit(MemoryUse.REQUESTS);
         require(
-                heldBefore <= limit || bytes <= (node.host().several() ? limit / 4 : 0),
+                heldBefore <= limit || bytes <= (node.host().several() ? limit / 4 : limit / 8),
                 node,
                 MemoryUse.REQUESTS,
                 heldBefore + bytes);

@@ -68,9 +68,18 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     private long sequence;
 
     LoneLeader(StateMachine<?> folds, int featureLevel) {
+        this(folds, featureLevel, true);
+    }
+
+    LoneLeader(StateMachine<?> folds, int featureLevel, boolean onDisk) {
         snapshots = new TableSnapshots(
                 new TableSnapshots.Settings(
-                        folds.initial(), codec, new ChangesBudget(CHANGES_BYTES), 1 << 20, KEY_BYTES, rows -> {}),
+                        folds.initial(),
+                        codec,
+                        onDisk ? new ChangesBudget(CHANGES_BYTES) : null,
+                        1 << 20,
+                        KEY_BYTES,
+                        rows -> {}),
                 this,
                 new SimDisk().tables().open(),
                 Heap.UNLIMITED);

@@ -16,6 +16,7 @@ import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.core.apply.Machine;
+import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
@@ -45,6 +46,11 @@ final class LoneMachine implements ReplicaHost {
 
     void commit(Entry entry) {
         driver.receive(new MachineMessage.Committed(List.of(entry), false));
+    }
+
+    void dryRun(Entry entry) {
+        driver.receive(new MachineMessage.RunDry(new DryRun(1, List.of(entry), false)));
+        runUntil(Duration.ofNanos(now));
     }
 
     void runUntil(Duration time) {

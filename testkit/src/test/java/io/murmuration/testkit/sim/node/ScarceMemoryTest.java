@@ -3,6 +3,10 @@ package io.murmuration.testkit.sim.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.actor.SnapshotsMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.driver.SnapshotsDriver;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.core.apply.Blueprint;
@@ -11,6 +15,7 @@ import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -19,16 +24,24 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.snapshot.SnapshotSettings;
+import io.murmuration.core.snapshot.Snapshots;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.ProductionCodec;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a replica does when committed entries exceed its node's memory budget. */
 final class ScarceMemoryTest {
@@ -37,6 +50,8 @@ final class ScarceMemoryTest {
     private static final int LARGE = 10_000;
 
     record Put(String key, int length, int replyLength) implements Command<String> {}
+
+    record Notes(List<String> texts) {}
 
     private static final StateMachine<Entities<String>> FOLDS = Entities.startingFrom("", Put.class, Put::key)
             .on(
@@ -50,10 +65,14 @@ final class ScarceMemoryTest {
             new NodeMemory(() -> 300_000, Long.MAX_VALUE, false, (bytes, spare) -> heapHasRoom, () -> 0);
 
     private Machine<Entities<String>> machine(int featureLevel) {
+        return machine(FOLDS, CODEC, featureLevel);
+    }
+
+    private static <S> Machine<S> machine(StateMachine<S> folds, Codec codec, int featureLevel) {
         Sessions.Table sessions =
                 new Sessions.Table(List.of(new Snapshot.Session(1, ID, "n1", 1, 0, List.of())), List.of());
         return Machine.restored(
-                new Blueprint<>("test", new Peer("n1", ID), FOLDS, CODEC, MachineSettings.DEFAULT),
+                new Blueprint<>("test", new Peer("n1", ID), folds, codec, MachineSettings.DEFAULT),
                 new Image<>(
                         EntryId.NONE,
                         Members.NONE.withFeatureLevel(featureLevel),
@@ -61,7 +80,7 @@ final class ScarceMemoryTest {
                         0,
                         0,
                         sessions,
-                        FOLDS.initial()));
+                        folds.initial()));
     }
 
     private Entry put(long index, long sequence, int length, int replyLength) {
@@ -111,5 +130,43 @@ final class ScarceMemoryTest {
         assertThatThrownBy(() -> large.commit(put(22, 22, LARGE, 0)))
                 .isInstanceOf(TableFailed.class)
                 .hasMessageContaining("does not fit in the heap");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 1", "100000, 0"})
+    void aForcedDryRunCopiesOnlyASmallMutableState(int length, int dryRuns) {
+        AtomicInteger folded = new AtomicInteger();
+        StateMachine<Notes> folds = StateMachine.startingFrom(new Notes(new ArrayList<>(List.of("x".repeat(length)))))
+                .on(Put.class, (notes, put, meta) -> Applied.of(notes, "fold " + folded.incrementAndGet()))
+                .covering(Put.class);
+
+        new LoneMachine(machine(folds, ProductionCodec.of(folds), FeatureLevel.LATEST), memory).dryRun(put(1, 1, 0, 0));
+
+        assertThat(folded).hasValue(dryRuns);
+    }
+
+    @Test
+    void aDownloadWithoutRoomIsRetriedBeforeItStopsTheReplica() {
+        Peer self = new Peer("n1", ID);
+        SnapshotRpc.SnapshotId id = new SnapshotRpc.SnapshotId(new Peer("n2", ID), 9, 0);
+        Snapshots core = new Snapshots(self, new SnapshotSettings(1 << 16, Duration.ofSeconds(1), 1 << 30), null);
+        LoneMachine host = new LoneMachine(machine(FeatureLevel.LATEST));
+        SnapshotsDriver driver = new SnapshotsDriver(new ReplicaId("test", ID, self), core, host, null, memory);
+        SnapshotsMessage fetch = new SnapshotsMessage.Fetch(new SnapshotRpc.Held(id, new EntryId(9, 1), 1 << 22));
+        Wire chunk =
+                new Wire(ID, id.holder(), new SnapshotRpc.SnapshotChunk(id, 1 << 20, Blocks.of(new byte[1]), false));
+        heapHasRoom = false;
+
+        for (int minute = 1; minute <= 2; minute++) {
+            driver.receive(fetch);
+            assertThat(core.view(host.nanos()).incoming()).isNotNull();
+            driver.receive(chunk);
+            driver.receive(chunk);
+            assertThat(core.view(host.nanos()).incoming()).isNull();
+            host.runUntil(Duration.ofMinutes(minute));
+        }
+
+        driver.receive(fetch);
+        assertThatThrownBy(() -> driver.receive(chunk)).hasMessageContaining("does not fit in the heap");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.table.ChangesBudget;
+import io.murmuration.actor.table.ChunkReader;
 import io.murmuration.actor.table.TableImport;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.Blueprint;
@@ -335,5 +336,19 @@ final class TableOnDiskTest {
         assertThat(machine.shrinkTable()).singleElement().isInstanceOf(Effect.Take.class);
         machine.snapshotEnded(1, false);
         assertThat(machine.shrinkTable()).isEmpty();
+    }
+
+    @Test
+    void theChunksOfOneDownloadDoNotEvictThoseOfAnother() {
+        Machine<Entities<Integer>> machine = machine();
+        machine.committed(List.of(put(1, "a".repeat(50), 1)), false);
+
+        try (ChunkReader chunks = new ChunkReader(
+                snapshots.export(snapshots.encode(machine.appliedState().image())), () -> 40)) {
+            for (String node : List.of("n2", "n3")) {
+                LongStream.range(0, 5).forEach(chunk -> chunks.read(node, 10 * chunk, 10));
+            }
+            assertThat(chunks.keptBytes()).isEqualTo(80);
+        }
     }
 }
