@@ -32,7 +32,7 @@ jobs:
         arguments: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
           && '["--all"]'
-          || '["lint", "quick", "jackson pekko", "extended --part 1/3", "extended --part 2/3", "extended --part 3/3"]') }}
+          || '["lint", "quick", "jackson soak pekko", "extended --part 1/3", "extended --part 2/3", "extended --part 3/3"]') }}
     steps:
       - name: Install git, without which the checkout has no history
         run: |
@@ -76,3 +76,4 @@ jobs:
           path: |
             target/ci
             chaos/target/chaos
+            benchmarks/target/soak
