@@ -90,7 +90,7 @@ final class Soak implements Callable<Integer> {
                 "JVM options: %s. Settings: %s.",
                 String.join(" ", JvmOption.withDefaults(List.of(), setup.jvm())),
                 setup.settings().isEmpty() ? "the defaults" : setup.settings());
-        try (SoakCluster cluster = new SoakCluster(setup, shards, Duration.ofSeconds(Math.max(300, seconds / 2)))) {
+        try (SoakCluster cluster = new SoakCluster(setup, shards, Duration.ofSeconds(Math.max(600, seconds / 2)))) {
             try {
                 report.step("The logs are in %s.", cluster.logInto(directory));
                 new SoakRun(plan, cluster, cluster.start(), verdict, report).run();
