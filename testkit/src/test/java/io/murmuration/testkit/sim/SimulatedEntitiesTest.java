@@ -55,6 +55,7 @@ final class SimulatedEntitiesTest {
     @Test
     void anInvariantReadsAllEntitiesAndEmittedCommandsNeedNoHandler() {
         var cluster = CLUSTER.faults(Fault.CRASH, Fault.DAMAGED_TABLE)
+                .seed(9)
                 .always("no stock is created", items -> sum(items) <= 0);
 
         Report report = cluster.run(MOVES);
