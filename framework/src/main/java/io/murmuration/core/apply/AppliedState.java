@@ -339,6 +339,7 @@ public final class AppliedState<S> {
         if (managed.keys instanceof RowKeys keys) {
             keys.deleteDropped();
             if (original != null) {
+                rows.advanceIndex();
                 original.kept.addRows(index, rows.writtenBytes());
             }
         } else if (movesToRows && members.featureLevel() >= FeatureLevel.CHECKED_REPLAY && table() != null) {

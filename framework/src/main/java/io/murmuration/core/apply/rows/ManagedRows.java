@@ -52,6 +52,16 @@ public final class ManagedRows {
         owner = entity;
     }
 
+    /**
+     * Moves a dry run's table to the entry's index even without a write. The applied table may evict a reply there, and
+     * a table is unreadable once a later one is written.
+     */
+    public void advanceIndex() {
+        if (table.get().index() < index) {
+            changed.accept(table.get().repeat(new RowTable.Edit(RowKind.KEY.key(), 0, null), index));
+        }
+    }
+
     /** The heap that the entry's writes take. */
     public long writtenBytes() {
         return writtenBytes;
