@@ -112,6 +112,11 @@ final class MachineMemory implements DataRoom {
     }
 
     @Override
+    public boolean isOverfull() {
+        return pool.held() - pool.limit() > pool.limit() / 4;
+    }
+
+    @Override
     public boolean isScarce() {
         return pool.held() > pool.limit() / 2;
     }

@@ -1,7 +1,7 @@
 package io.murmuration.actor.memory;
 
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
 import java.lang.ref.SoftReference;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -78,7 +78,9 @@ final class JvmHeap implements Heap {
     private static long usedAfterLastCollection() {
         try {
             return ManagementFactory.getMemoryPoolMXBeans().stream()
-                    .map(MemoryPoolMXBean::getCollectionUsage)
+                    .filter(pool -> pool.getType() == MemoryType.HEAP)
+                    // Only an old generation has thresholds. It grows without being collected.
+                    .map(pool -> pool.isUsageThresholdSupported() ? pool.getUsage() : pool.getCollectionUsage())
                     .mapToLong(usage -> usage == null ? 0 : usage.getUsed())
                     .sum();
         } catch (LinkageError withoutManagementModule) {

@@ -10,7 +10,6 @@ import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
-import java.nio.BufferOverflowException;
 import java.util.function.Consumer;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +61,8 @@ final class SnapshotFinder {
                     }
                 },
                 cause -> {
-                    // The embedded store reports a full heap like this. Another member's snapshot would not fit either.
-                    if (cause.getCause() instanceof BufferOverflowException) {
+                    // Another member's snapshot would not fit either.
+                    if (SnapshotLoads.isHeapFull(cause)) {
                         throw TableFailed.heapFull();
                     }
                     answer.accept(

@@ -1,6 +1,8 @@
 package io.murmuration.actor.replica;
 
+import java.nio.BufferOverflowException;
 import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.pekko.persistence.SelectedSnapshot;
@@ -13,6 +15,7 @@ import scala.Option;
  */
 final class SnapshotLoads {
     private final LoadCall call;
+    private final Executor whenHeapIsFull;
     private final ArrayDeque<Load> waiting = new ArrayDeque<>();
     private @Nullable Load inFlight;
 
@@ -25,7 +28,9 @@ final class SnapshotLoads {
     private record Load(
             long minIndex, long maxIndex, Consumer<@Nullable SelectedSnapshot> found, Consumer<Throwable> failed) {}
 
-    SnapshotLoads(LoadCall call) {
+    /** {@code whenHeapIsFull} runs the retry of a load later, on the same thread. */
+    SnapshotLoads(LoadCall call, Executor whenHeapIsFull) {
+        this.whenHeapIsFull = whenHeapIsFull;
         this.call = call;
     }
 
@@ -35,9 +40,21 @@ final class SnapshotLoads {
         next();
     }
 
+    /** A snapshot that finds no room in the heap is intact, so its load is repeated and does not fail. */
     void exactly(long index, Consumer<@Nullable SelectedSnapshot> found, LongConsumer failed) {
-        waiting.add(new Load(index, index, found, cause -> failed.accept(index)));
+        waiting.add(new Load(index, index, found, cause -> {
+            if (isHeapFull(cause)) {
+                whenHeapIsFull.execute(() -> exactly(index, found, failed));
+            } else {
+                failed.accept(index);
+            }
+        }));
         next();
+    }
+
+    /** The embedded store reports a full heap like this. */
+    static boolean isHeapFull(Throwable failure) {
+        return failure.getCause() instanceof BufferOverflowException;
     }
 
     void found(Option<SelectedSnapshot> snapshot) {

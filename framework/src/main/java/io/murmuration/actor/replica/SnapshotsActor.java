@@ -23,6 +23,7 @@ import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.core.snapshot.Snapshots;
 import io.murmuration.core.snapshot.SnapshotsView;
 import io.murmuration.pekko.PluginClientActor;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -56,6 +57,7 @@ public final class SnapshotsActor {
     static final String DISPATCHER = "murmuration.snapshot-dispatcher";
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotsActor.class);
+    private static final Duration LOAD_RETRY = Duration.ofSeconds(10);
 
     private final ReplicaContext context;
     private final SnapshotCoder coder;
@@ -117,7 +119,7 @@ public final class SnapshotsActor {
                 .lookup(coder.table() == SnapshotSettings.Table.DISK ? NodeTables.IO_DISPATCHER : DISPATCHER);
         private final BackgroundTasks background =
                 new BackgroundTasks(threads, action -> getSelf().tell(new Completion(action), getSelf()));
-        private final SnapshotLoads loads = new SnapshotLoads(this::load);
+        private final SnapshotLoads loads = new SnapshotLoads(this::load, this::retryLoad);
         private final FatalErrorGuard.Guard errorGuard = new FatalErrorGuard.Guard();
         private boolean loadRequested;
         private boolean storeKnown;
@@ -382,6 +384,22 @@ public final class SnapshotsActor {
                             },
                             why -> () -> then.accept(null)),
                     index -> then.accept(null));
+        }
+
+        private void retryLoad(Runnable retry) {
+            LOG.warn(
+                    "[{}/{} snapshots] a download or backup waits (the snapshot does not fit in the heap; raise it)",
+                    context.group(),
+                    context.self().node());
+            getContext()
+                    .getSystem()
+                    .scheduler()
+                    .scheduleOnce(
+                            LOAD_RETRY,
+                            getSelf(),
+                            new Completion(retry),
+                            getContext().dispatcher(),
+                            getSelf());
         }
 
         private void load(long minIndex, long maxIndex) {

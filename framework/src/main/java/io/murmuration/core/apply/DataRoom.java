@@ -22,6 +22,11 @@ public interface DataRoom {
         return false;
     }
 
+    /** Whether the node is so far beyond its limit that it also refuses sent commands. */
+    default boolean isOverfull() {
+        return false;
+    }
+
     /** The node's limit, divided equally among its replicas. */
     default long share() {
         return Long.MAX_VALUE;

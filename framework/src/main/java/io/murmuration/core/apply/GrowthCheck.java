@@ -70,8 +70,9 @@ public final class GrowthCheck {
             // At the limit of the retention, a new key replaces the oldest.
             growth += !keysYield && before.managed().keys.hasRoom(keys, Long.MAX_VALUE) ? keys : 0;
         }
-        // Only its delivery frees a sent command, so refusing it could keep the memory full for ever.
-        String why = !(folded instanceof Relayed<?>) && growth > 0 ? room.growTo(HeapData.of(before) + growth) : null;
+        // Only its delivery frees a sent command, so it has a reserve beyond the limit.
+        boolean exempt = folded instanceof Relayed<?> && !room.isOverfull();
+        String why = !exempt && growth > 0 ? room.growTo(HeapData.of(before) + growth) : null;
         if (why != null) {
             throw new NoRoom(why);
         }

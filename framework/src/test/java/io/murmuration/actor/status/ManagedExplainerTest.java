@@ -167,10 +167,10 @@ final class ManagedExplainerTest {
 
     @Test
     void keysThatAreDroppedEarlyAreReportedWithTheirRealRetention() {
-        keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, false, true, false);
+        keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, false, true, false, true);
         assertThat(only(Kind.KEYS_FULL)).contains("186,413", "after 37", "applied again", "storage = disk");
 
-        keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, true, false, false);
+        keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, true, false, false, false);
         assertThat(only(Kind.KEYS_FULL))
                 .contains("are refused", "retainingKeys")
                 .doesNotContain("applied again");
@@ -178,7 +178,7 @@ final class ManagedExplainerTest {
 
     @Test
     void aLimitThatMemoryHasLoweredNeedsMoreHeap() {
-        keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, false, false, true);
+        keyLimit = new ManagedView.KeyLimit(ManagedState.Retention.INITIAL, true, false, false, true, true);
 
         assertThat(only(Kind.KEYS_FULL)).contains("Raise the heap").doesNotContain("Raise the size");
     }

@@ -31,7 +31,14 @@ import org.junit.jupiter.api.Test;
 class LeaderTasksTest {
     private static final long MS = 1_000_000;
     private static final Payload TICK = new Payload.Tick();
-    private static final DataRoom FULL = new DataRoom() {
+    private boolean overfull;
+
+    private final DataRoom fullRoom = new DataRoom() {
+        @Override
+        public boolean isOverfull() {
+            return overfull;
+        }
+
         @Override
         public String growTo(long bytes) {
             return "Full.";
@@ -380,7 +387,7 @@ class LeaderTasksTest {
     void withoutMemoryOnlyCommandsThatAddDataAreRefused() {
         lead(new Scripted(StateMachine.Builder::refusingKeysWhenFull));
         group.apply(group.proposed("set", timer("a", 9_000, "a"), timer("b", 9_000, "b")));
-        tasks.limitData(FULL);
+        tasks.limitData(fullRoom);
         long first = group.machine.applied().index() + 1;
 
         DryRun.Result result = dryRun(
@@ -399,23 +406,28 @@ class LeaderTasksTest {
 
     @Test
     void withoutMemoryAKeyPassesIfOlderOnesMayBeDropped() {
-        tasks.limitData(FULL);
+        tasks.limitData(fullRoom);
 
         assertThat(dryRun(group.keyed("key", "keyed")).replaced()).isEmpty();
     }
 
     @Test
-    void withoutMemoryASentCommandIsStillDelivered() {
+    void withoutMemoryASentCommandIsDeliveredUntilItsReserveIsUsed() {
         lead(new Scripted(
                 Scripted.StepOrSent.class,
                 builder -> builder.on(
                         Sent.class,
                         (state, sent, meta) -> Applied.of(state).withActions(List.of(timer("t", 9_000, "t"))))));
-        tasks.limitData(FULL);
+        tasks.limitData(fullRoom);
 
         assertThat(dryRun(group.proposed(Till.CODEC.encode(new Sent("add", "g"))))
                         .replaced())
                 .isEmpty();
         assertThat(tasks.latest().managed().timers.count()).isEqualTo(1);
+
+        overfull = true;
+        assertThat(dryRun(group.proposed(Till.CODEC.encode(new Sent("add", "g"))))
+                        .replaced())
+                .hasSize(1);
     }
 }

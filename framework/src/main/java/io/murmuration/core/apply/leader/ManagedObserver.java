@@ -39,6 +39,7 @@ final class ManagedObserver {
     private String oldestQueue = "";
     private long oldestSince;
     private long scannedAt;
+    private long droppedBeforeMillis = Long.MIN_VALUE;
     private UnreadableValues unreadable = new UnreadableValues(0);
 
     ManagedObserver(AppliedState<?> state, MachineOptions options, DeliveryLimits limits) {
@@ -144,11 +145,16 @@ final class ManagedObserver {
         long bytesMax = options.refusesKeys() ? wantedBytes : Long.MAX_VALUE;
         boolean reached = oldestMillis <= keys.retention().millis()
                 && !keys.hasRoom(IdempotencyKeys.KEY_OVERHEAD + Keys.LENGTH_MAX, bytesMax);
+        long elapsed = state.time().elapsedMillis();
+        if (reached && !options.refusesKeys()) {
+            droppedBeforeMillis = elapsed - oldestMillis;
+        }
         return new ManagedView.KeyLimit(
                 keys.retention(),
                 reached,
                 options.refusesKeys(),
                 options.entities() && !options.limitsKeyBytes(),
-                KeyPressure.hasLowered(options, keys));
+                KeyPressure.hasLowered(options, keys),
+                droppedBeforeMillis >= elapsed - keys.retention().millis());
     }
 }

@@ -71,18 +71,23 @@ public record ManagedView(
      * @param refuses whether the machine refuses it
      * @param followsDisk whether disk space on all members raises the limit
      * @param lowered whether the leader has lowered it for lack of memory
+     * @param shortened whether keys that were dropped early would still be retained, as far as this replica has seen
      */
     public record KeyLimit(
-            ManagedState.Retention retention, boolean reached, boolean refuses, boolean followsDisk, boolean lowered) {
+            ManagedState.Retention retention,
+            boolean reached,
+            boolean refuses,
+            boolean followsDisk,
+            boolean lowered,
+            boolean shortened) {
         /** The limit of a Machine that has applied nothing. */
-        public static final KeyLimit NONE = new KeyLimit(ManagedState.Retention.INITIAL, false, false, false, false);
+        public static final KeyLimit NONE =
+                new KeyLimit(ManagedState.Retention.INITIAL, false, false, false, false, false);
     }
 
     /** {@return for how long a retry is recognized} */
     public long keyRetentionMillis() {
-        return keyLimit.reached() && !keyLimit.refuses()
-                ? oldestKeyMillis
-                : keyLimit.retention().millis();
+        return keyLimit.shortened() ? oldestKeyMillis : keyLimit.retention().millis();
     }
 
     /**

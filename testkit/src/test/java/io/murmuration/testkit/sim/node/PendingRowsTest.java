@@ -154,6 +154,11 @@ final class PendingRowsTest {
 
         assertThat(leader.view().keys()).isEqualTo(13);
         assertThat(leader.view().keyRetentionMillis()).isEqualTo(1_200);
+
+        leader.commit(new Payload.RetentionSet(Retention.INITIAL));
+        assertThat(leader.view().keyRetentionMillis())
+                .as("a higher limit brings no key back")
+                .isEqualTo(1_200);
     }
 
     @ParameterizedTest
