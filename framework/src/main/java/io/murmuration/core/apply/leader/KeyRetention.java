@@ -41,6 +41,7 @@ final class KeyRetention {
     private Members members = Members.NONE;
     private EntryId applied = EntryId.NONE;
     private long loggedBytes;
+    private long reportedBytes;
     private long repeatAt;
 
     KeyRetention(Blueprint<?> blueprint, AppliedState<?> state, LeaderPort port) {
@@ -71,7 +72,9 @@ final class KeyRetention {
             return;
         }
         long logged = state.managed().keys.retention().bytes();
+        long own = ownBytes();
         if (logged == loggedBytes
+                && own == reportedBytes
                 && state.applied().term() == applied.term()
                 && state.members().equals(members)
                 && !Deadline.due(repeatAt, now)) {
@@ -85,9 +88,9 @@ final class KeyRetention {
         members = state.members();
         applied = state.applied();
         loggedBytes = logged;
+        reportedBytes = own;
         repeatAt = Deadline.after(now, REPEAT_NANOS);
         reports.keySet().removeIf(peer -> !members.contains(peer));
-        long own = ownBytes();
         reports.put(self, own);
         if (Math.max(own, logged) > declared.bytes() && members.featureLevel() >= FeatureLevel.CHECKED_REPLAY) {
             port.tellMembers(new MachineRpc.KeySpace(own));

@@ -66,7 +66,6 @@ final class ManagedLog {
     private boolean mayTick;
     private long term;
     private long leaderEntries;
-    private long resizedTerm;
 
     /** How many more entries may fail to resume a timer. Each that is neither a tick nor such a failure allows two. */
     private long failedResumesAllowed;
@@ -108,7 +107,7 @@ final class ManagedLog {
         return featureLevel;
     }
 
-    /** How many ticks, completions and changes of the retention the model has passed, except a term's first resize. */
+    /** How many ticks, completions and changes of the retention the model has passed. */
     long leaderEntries() {
         return leaderEntries;
     }
@@ -209,13 +208,7 @@ final class ManagedLog {
         } else if (payload instanceof Payload.EffectCompleted completion) {
             complete(entry, completion, aborted, fold);
         } else if (payload instanceof Payload.RetentionSet set) {
-            // Members report their disk space when they apply an entry, so the size may change once in an idle term.
-            boolean resized = set.retention().bytes() != model.retention.bytes() && entry.term() > resizedTerm;
-            if (resized) {
-                resizedTerm = entry.term();
-            } else {
-                leaderEntries++;
-            }
+            leaderEntries++;
             model.retention = set.retention();
         } else if (payload instanceof Payload.MembersSet set) {
             configure(entry, set.members(), fold);
