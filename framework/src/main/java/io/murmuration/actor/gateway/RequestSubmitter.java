@@ -319,8 +319,9 @@ public final class RequestSubmitter {
         RequestObserver requests = recorderOf(asked);
         // Waiters have their own part of the budget, and an operator must get through an overload.
         long bytes = requests == null ? 0 : RequestInbox.size(asked) + TRACKING_BYTES;
+        boolean exceeds = requests != null && !memory.admits(bytes) && stopped == null;
         if (requests != null) {
-            if (!memory.admits(bytes) && stopped == null && !isIntervention(asked)) {
+            if (exceeds && !(isIntervention(asked) && memory.pool().overdraw(bytes))) {
                 return refused(
                         requests,
                         new NotAppliedException.Overloaded(
@@ -329,19 +330,26 @@ public final class RequestSubmitter {
                                 settings.electionTimeout().dividedBy(10)));
             }
             memory.add(bytes);
-            asked.outcome().releaseWith(() -> memory.add(-bytes));
+            asked.outcome().releaseWith(() -> release(bytes, exceeds));
             requests.observe(asked.outcome(), asked.askedAt());
         }
         boolean taken = inbox.offer(asked);
         String why = stopped;
         if (!taken) {
-            memory.add(-bytes);
+            release(bytes, exceeds);
             return refused(requests, why == null ? overloaded() : closed(why));
         }
         if (why != null) {
             failUnread(why);
         }
         return asked.outcome().stage();
+    }
+
+    private void release(long bytes, boolean overdrawn) {
+        memory.add(-bytes);
+        if (overdrawn) {
+            memory.pool().repay(bytes);
+        }
     }
 
     private static boolean isIntervention(GatewayMessage.Asked asked) {

@@ -15,6 +15,7 @@ public final class MemoryPool {
     private final LongSupplier limit;
     private final LongSupplier clock;
     private final AtomicLong held = new AtomicLong();
+    private final AtomicLong overdrawn = new AtomicLong();
     private final AtomicInteger accounts = new AtomicInteger();
     private volatile long refusingUntil = Deadline.NEVER;
 
@@ -48,6 +49,19 @@ public final class MemoryPool {
     public Account open() {
         accounts.incrementAndGet();
         return new Account();
+    }
+
+    /** Admits an urgent item that an account does not. Such items may together take an eighth of the limit. */
+    public boolean overdraw(long bytes) {
+        if (overdrawn.addAndGet(bytes) <= limit() / 8) {
+            return true;
+        }
+        repay(bytes);
+        return false;
+    }
+
+    public void repay(long bytes) {
+        overdrawn.addAndGet(-bytes);
     }
 
     /** Records a refusal for {@code explain}, and returns its cause as a sentence. */

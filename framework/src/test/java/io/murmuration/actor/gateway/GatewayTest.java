@@ -34,7 +34,6 @@ import io.murmuration.core.election.Health;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
-import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Opened;
 import io.murmuration.core.model.ClientRpc.Outcome;
@@ -623,10 +622,12 @@ class GatewayTest {
     }
 
     @Test
-    void anInterventionPassesWhenRequestsFillTheirMemory() {
+    void aFewInterventionsPassWhenRequestsFillTheirMemory() {
         GatewayFixture full = new GatewayFixture(KIT, new GatewayFixture.TextCodec());
-        NodeMemory memory = new NodeMemory(() -> 1_000, 1_000, false, Heap.UNLIMITED, () -> 0);
-        memory.pool(MemoryUse.REQUESTS).open().add(1_000);
+        NodeMemory memory = new NodeMemory(() -> 100_000, 1_000, false, Heap.UNLIMITED, () -> 0);
+        for (int group = 0; group < 100; group++) {
+            memory.pool(MemoryUse.REQUESTS).open().add(1_000);
+        }
         GatewayHandle handle = new GatewayHandle(
                 new ActorPort(full.inSession().gateway), new CompletableFuture<>(), GroupRecorder.disabled(), memory);
         RequestSubmitter submitter = new RequestSubmitter(
@@ -638,8 +639,15 @@ class GatewayTest {
                 Runnable::run);
 
         assertThat(submitter.ask(new Add(1), Duration.ofMinutes(1))).isCompletedExceptionally();
-        assertThat(submitter.intervene(new Intervention(Intervention.Kind.DISCARD_TIMER, "t"), Duration.ofMinutes(1)))
-                .isNotDone();
-        assertThat(full.next("n2", ClientRpc.Propose.class).session()).isEqualTo(40);
+        Intervention discard = new Intervention(Intervention.Kind.DISCARD_TIMER, "t".repeat(800));
+        CompletionStage<Void> first = submitter.intervene(discard, Duration.ofMinutes(1));
+        assertThat(first).isNotDone();
+        assertThat(submitter.intervene(discard, Duration.ofMinutes(1))).isCompletedExceptionally();
+        Propose sent = full.next("n2", Propose.class);
+        assertThat(sent.session()).isEqualTo(40);
+
+        full.reply(sent, 2, Reply.Replied.VOID);
+        assertThat(first).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(submitter.intervene(discard, Duration.ofMinutes(1))).isNotDone();
     }
 }
