@@ -13,7 +13,8 @@ public final class KeysFull extends RuntimeException {
     }
 
     static void requireRoom(IdempotencyKeys keys, List<String> added, long bytesMax) {
-        if (!keys.hasRoom(added.stream().mapToLong(IdempotencyKeys::sizeOf).sum(), bytesMax)) {
+        long bytes = added.stream().mapToLong(IdempotencyKeys::sizeOf).sum();
+        if (!keys.hasRoom(bytes, bytesMax) && !keys.hasRoom(bytes - keys.expiredBytes(), bytesMax)) {
             throw new KeysFull(String.format(
                     Locale.ROOT,
                     "The command was not applied, because the group retains %,d idempotency keys and has no room for"

@@ -194,6 +194,19 @@ public final class RowKeys implements IdempotencyKeys {
     }
 
     @Override
+    public long expiredBytes() {
+        long position = first;
+        for (int left = 2 * DELETIONS_PER_ENTRY; left > 0 && position < end; left--) {
+            ManagedState.Key key = RowFormat.key(rowAt(position).value());
+            if (isRetained(position, key)) {
+                break;
+            }
+            position += IdempotencyKeys.sizeOf(key.key());
+        }
+        return Math.max(0, position - Math.max(first, retainedFrom));
+    }
+
+    @Override
     public long bytes() {
         return keyBytes() + replyBytes;
     }

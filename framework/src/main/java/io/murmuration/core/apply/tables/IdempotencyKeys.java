@@ -66,6 +66,11 @@ public interface IdempotencyKeys {
 
     long bytes();
 
+    /** How much of {@link #keyBytes} has expired. It may stop counting once that is enough for any command's keys. */
+    default long expiredBytes() {
+        return 0;
+    }
+
     /** Whether keys of this size can be added within a limit, without dropping another early. */
     default boolean hasRoom(long addedBytes, long bytesMax) {
         return keyBytes() + addedBytes <= Math.min(bytesMax, retention().bytes()) / 2;

@@ -183,6 +183,21 @@ final class PendingRowsTest {
         assertThat(leader.view().keyLimit().retention().bytes()).isEqualTo(4_096);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.PENDING_WORK, FeatureLevel.LATEST})
+    void expiredKeysMakeRoomForTheFirstCommandAfterAnIdleTime(int level) {
+        LoneLeader leader = new LoneLeader(
+                folds().retainingKeys(Duration.ofSeconds(5), 8_192)
+                        .refusingKeysWhenFull()
+                        .build(),
+                level);
+        IntStream.range(10, 50).forEach(n -> leader.ask("k" + n, new Add("a")));
+        leader.pass(6_000);
+
+        assertThat(leader.ask("k".repeat(256), new Add("a"))).isInstanceOf(Payload.Proposed.class);
+        assertThat(sum(leader)).isEqualTo(28);
+    }
+
     @Test
     void aReleaseReportsTheRowsThatItCannotRead() {
         LoneLeader leader = leader(folds());
