@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.spi.HttpMemory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,16 +20,12 @@ final class HttpArchitectureTest {
             .importUrl(HttpApi.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
-    void sharesOnlyTheRuleForSealedTypesWithTheFrameworksInternals() {
+    void sharesOnlySealedTypesAndTheMemoryBudgetWithTheFrameworksInternals() {
         classes()
                 .should()
                 .onlyDependOnClassesThat(resideOutsideOfPackage("io.murmuration..")
-                        .or(resideInAnyPackage(
-                                "io.murmuration",
-                                "io.murmuration.machine",
-                                "io.murmuration.spi",
-                                "io.murmuration.http.."))
-                        .or(belongToAnyOf(SealedTypes.class)))
+                        .or(resideInAnyPackage("io.murmuration", "io.murmuration.machine", "io.murmuration.http.."))
+                        .or(belongToAnyOf(SealedTypes.class, HttpMemory.class)))
                 .check(CLASSES);
     }
 

@@ -70,20 +70,21 @@ public final class ManagedChecker {
 
     private @Nullable ManagedLog logOf(SimNode node) {
         UUID id = node.groupId();
-        return id == null ? null : logs.computeIfAbsent(id, this::begin);
+        boolean scarce = node.environment().memoryBytesMax() < Long.MAX_VALUE;
+        return id == null ? null : logs.computeIfAbsent(id, absent -> begin(id, scarce));
     }
 
     /** Returns null for an unrelated group, which other checkers report. */
-    private @Nullable ManagedLog begin(UUID id) {
+    private @Nullable ManagedLog begin(UUID id, boolean scarceMemory) {
         if (original == null) {
             ManagedLog.Start start = new ManagedLog.Start(
                     0, FeatureLevel.BASE, LogTime.START, group.machine().initial(), ManagedState.EMPTY);
-            original = new ManagedLog(group, id, start, tally);
+            original = new ManagedLog(group, id, start, tally, scarceMemory);
             return original;
         }
         return successors.entrySet().stream()
                 .filter(each -> each.getKey().isStartOf(id))
-                .map(each -> new ManagedLog(group, id, each.getValue(), tally))
+                .map(each -> new ManagedLog(group, id, each.getValue(), tally, scarceMemory))
                 .findFirst()
                 .orElse(null);
     }

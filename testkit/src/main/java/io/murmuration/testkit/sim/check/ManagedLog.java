@@ -52,6 +52,7 @@ final class ManagedLog {
     private final ManagedTally tally;
     private final InterventionModel interventions = new InterventionModel();
     private final long first;
+    private final boolean scarceMemory;
     private final List<Entry> entries = new ArrayList<>();
 
     /** One for the start, and one for each entry that the model has passed. */
@@ -79,7 +80,8 @@ final class ManagedLog {
     /** @param keyReused whether the entry's idempotency key belonged to another command */
     private record Passed(ManagedModel.Summary summary, boolean folded, boolean keyReused) {}
 
-    ManagedLog(SimGroup group, UUID id, Start start, ManagedTally tally) {
+    ManagedLog(SimGroup group, UUID id, Start start, ManagedTally tally, boolean scarceMemory) {
+        this.scarceMemory = scarceMemory;
         this.group = group;
         this.id = id;
         this.tally = tally;
@@ -235,7 +237,11 @@ final class ManagedLog {
         requireRoom(fold);
         KeyedCommand keyed = KeyedCommand.of(command);
         boolean mayRefuseKey = keyed != null
-                && group.releases().stream().anyMatch(each -> each.options().refusesKeys());
+                && group.releases().stream()
+                        .anyMatch(each -> each.options().refusesKeys()
+                                && !model.keysFit(
+                                        keyed.retained(),
+                                        each.options().retention().bytes()));
         if (!(mayRefuseKey && aborted != null && aborted.cause() == Cause.BACKLOG_FULL)) {
             requireCause(entry, KeyedCommand.commandOf(command), aborted);
         }
@@ -434,7 +440,7 @@ final class ManagedLog {
     private void requireCause(Entry entry, Encoded command, Reply.@Nullable Aborted aborted) {
         if (aborted != null && aborted.cause() == Cause.FOLD_THREW) {
             requireThrows(entry, (Command<?>) group.codec().decode(command));
-        } else if (aborted != null && !aborted.why().startsWith(GrowthCheck.REFUSAL)) {
+        } else if (aborted != null && !(scarceMemory && aborted.why().startsWith(GrowthCheck.REFUSAL))) {
             require(
                     model.backlog() > 0 || model.timers().stream().anyMatch(timer -> timer.waitsFor() != null),
                     Invariant.BACKLOG_BOUND,

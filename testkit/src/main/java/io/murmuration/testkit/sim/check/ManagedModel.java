@@ -191,6 +191,13 @@ final class ManagedModel {
         return keyBytes <= retention.bytes() / 2;
     }
 
+    /** The same with more keys, and under a limit that may not have been logged yet. */
+    boolean keysFit(List<String> added, long bytesMax) {
+        long addedBytes =
+                added.stream().mapToLong(key -> KEY_BYTES + key.length()).sum();
+        return keyBytes + addedBytes <= Math.min(bytesMax, retention.bytes()) / 2;
+    }
+
     /** Drops the keys that are too old, and the oldest ones beyond half of the retention's bytes. */
     void expireKeys(long elapsedMillis) {
         while (!keys.isEmpty()) {

@@ -155,8 +155,8 @@ final class OutcomeChecker {
                         && known.members().equals(image.members())
                         && known.time().equals(image.time())
                         && known.chain() == image.chain()
-                        && SameOnAllReplicas.of(known.sessions(), node)
-                                .equals(SameOnAllReplicas.of(image.sessions(), node))
+                        && SameOnAllReplicas.of(known.sessions(), image.sessions(), node)
+                                .equals(SameOnAllReplicas.of(image.sessions(), known.sessions(), node))
                         && known.managed().effects().equals(image.managed().effects())
                         && SameOnAllReplicas.of(known.managed().keys(), group)
                                 .equals(SameOnAllReplicas.of(image.managed().keys(), group)))) {

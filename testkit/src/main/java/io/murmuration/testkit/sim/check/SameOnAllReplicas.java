@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.check;
 
 import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ManagedState;
@@ -8,6 +9,9 @@ import io.murmuration.core.model.Snapshot;
 import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reduces sessions and idempotency keys to what must be equal on all replicas. Among several releases, that is only the
@@ -16,11 +20,17 @@ import java.util.List;
 public final class SameOnAllReplicas {
     private SameOnAllReplicas() {}
 
-    /** A node that is short of memory evicts replies by itself. */
-    public static Sessions.Table of(Sessions.Table table, SimNode node) {
-        if (node.group().releases().size() == 1 && node.environment().memoryBytesMax() == Long.MAX_VALUE) {
+    /** Reduces a table for its comparison with another. A node that is short of memory evicts replies by itself. */
+    public static Sessions.Table of(Sessions.Table table, Sessions.Table other, SimNode node) {
+        boolean oneRelease = node.group().releases().size() == 1;
+        if (oneRelease && node.environment().memoryBytesMax() == Long.MAX_VALUE) {
             return table;
         }
+        Set<Long> evicted = Stream.concat(table.open().stream(), other.open().stream())
+                .flatMap(session -> session.outcomes().stream())
+                .filter(outcome -> IdempotencyKeys.sizeOf(outcome.reply()) == 0)
+                .map(Outcome::index)
+                .collect(Collectors.toSet());
         List<Snapshot.Session> open = table.open().stream()
                 .map(each -> new Snapshot.Session(
                         each.session(),
@@ -29,8 +39,9 @@ public final class SameOnAllReplicas {
                         each.lowest(),
                         each.usedMillis(),
                         each.outcomes().stream()
-                                .map(outcome ->
-                                        new Outcome(outcome.sequence(), outcome.index(), kindOf(outcome.reply())))
+                                .map(outcome -> oneRelease && !evicted.contains(outcome.index())
+                                        ? outcome
+                                        : new Outcome(outcome.sequence(), outcome.index(), kindOf(outcome.reply())))
                                 .toList()))
                 .toList();
         return new Sessions.Table(open, table.gone());

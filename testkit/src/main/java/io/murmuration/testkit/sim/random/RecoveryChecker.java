@@ -323,8 +323,10 @@ final class RecoveryChecker {
             requireEqual(
                     node,
                     "sessions",
-                    SameOnAllReplicas.of(own.sessions().table(), node),
-                    SameOnAllReplicas.of(first.sessions().table(), node));
+                    SameOnAllReplicas.of(
+                            own.sessions().table(), first.sessions().table(), node),
+                    SameOnAllReplicas.of(
+                            first.sessions().table(), own.sessions().table(), node));
             requireEqual(
                     node,
                     "idempotency keys",
