@@ -205,6 +205,14 @@ final class LeaderSearch {
         }
     }
 
+    /** A quorum has confirmed this leader. If replies are slow, the search has moved on by then, and so returns. */
+    void confirmedBy(String leader) {
+        if (!known && elected == null && !leader.equals(node)) {
+            turnTo(leader, true);
+        }
+        answeredBy(leader);
+    }
+
     /** Records a reply that only a leader sends. */
     void answeredBy(String from) {
         if (from.equals(silent)) {

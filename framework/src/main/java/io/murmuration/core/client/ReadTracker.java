@@ -217,7 +217,7 @@ final class ReadTracker {
         if (!ready.gatewayId().equals(gatewayId) || ready.id() >= nextRound) {
             return;
         }
-        search.answeredBy(from);
+        search.confirmedBy(from);
         retryAtOfRound.headMap(ready.id(), true).clear();
         rounds.answered(ready.id(), now);
         List<Read> confirmed = new ArrayList<>();

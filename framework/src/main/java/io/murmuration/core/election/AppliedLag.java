@@ -1,7 +1,10 @@
 package io.murmuration.core.election;
 
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Deadline;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Tells which voters could serve at once if they led. A voter that has just restarted holds the log long before it has
@@ -16,11 +19,18 @@ final class AppliedLag {
     private long next;
     private long sampledAt;
 
+    /** The end of the log at the election. This node answers no caller until it has applied that much. */
+    private final long inherited;
+
+    /** When a voter was first seen to have applied more than that. */
+    private long readySince = Deadline.NEVER;
+
     AppliedLag(ElectionState state, long now) {
         this.state = state;
         this.required = state.stalls.applied();
         this.next = required;
         this.sampledAt = now;
+        this.inherited = state.stalls.last().index();
     }
 
     void sample(long now) {
@@ -37,5 +47,22 @@ final class AppliedLag {
 
     boolean isBehind(long applied) {
         return applied < required;
+    }
+
+    /**
+     * A voter that could have served for as long as a stall takes, while this leader still applies the entries from
+     * before its election. Votes compare only logs, so such a node can win, and its progress hides it from
+     * {@link StallDetector}.
+     */
+    Optional<Peer> readySooner(Collection<VoterStatus> heard, long now) {
+        if (state.stalls.applied() >= inherited) {
+            return Optional.empty();
+        }
+        Optional<Peer> ready = SuccessorRule.appliedMore(inherited, heard);
+        if (ready.isPresent() && readySince == Deadline.NEVER) {
+            readySince = now;
+        }
+        return ready.filter(
+                voter -> now - readySince >= StallDetector.STALL_TIMEOUTS * (state.timeout + state.allowance));
     }
 }

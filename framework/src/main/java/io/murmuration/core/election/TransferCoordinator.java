@@ -216,9 +216,10 @@ final class TransferCoordinator {
         return bridge.get();
     }
 
-    /** Starts a regular transfer if the fold is stalled or a voter has a higher priority. */
+    /** Starts a regular transfer if the fold is stalled or far behind, or a voter has a higher priority. */
     private void transferAfterCatchUp(Collection<VoterStatus> heard, long now) {
         boolean hangs = state.stalls.machineHangs(now);
+        Peer ready = lag.readySooner(heard, now).orElse(null);
         Peer higherPriority = preference.now(lag.caughtUp(heard), now).orElse(null);
         if (state.cooldown.lasts(now)) {
             return;
@@ -233,6 +234,10 @@ final class TransferCoordinator {
                 state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
                 choose(ahead, now);
             }
+        } else if (ready != null) {
+            reportStuck("This node is still applying the log from before its election. " + whoTakesOver(ready));
+            state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
+            choose(ready, now);
         } else if (higherPriority != null) {
             state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);
             preferred = true;

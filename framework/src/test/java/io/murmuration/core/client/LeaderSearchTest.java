@@ -46,6 +46,23 @@ class LeaderSearchTest {
     }
 
     @Test
+    void findsALeaderThatConfirmsAfterTheSearchHasMovedOn() {
+        Driver driver = new Driver();
+        driver.did(driver.client.up(false, driver.now));
+        driver.ask(LONG);
+        ReadIndex probe = driver.sent(ReadIndex.class);
+        driver.pass(Driver.T.plusMillis(100));
+        assertThat(driver.targets()).containsExactly("n2", "n3");
+
+        driver.answer("n1", new ClientRpc.ReadReady(probe.gatewayId(), probe.id(), 5));
+
+        assertThat(driver.take()).singleElement().isInstanceOfSatisfying(Effect.Send.class, send -> {
+            assertThat(send.node()).isEqualTo("n1");
+            assertThat(send.rpc()).isInstanceOf(Open.class);
+        });
+    }
+
+    @Test
     void followsALeaderHintAtOnceWithTheSameSequenceNumbers() {
         Driver driver = Driver.inSession();
         driver.ask(LONG);

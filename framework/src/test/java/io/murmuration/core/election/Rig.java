@@ -77,7 +77,12 @@ public final class Rig {
 
     /** The same with a priority, or with leases. */
     public static Rig leading(Members members, ElectionSettings settings) {
-        Rig rig = new Rig(members, settings, Ballot.NONE, EntryId.NONE);
+        return leading(members, settings, EntryId.NONE);
+    }
+
+    /** The same with a log that ends here at the election. */
+    public static Rig leading(Members members, ElectionSettings settings, EntryId last) {
+        Rig rig = new Rig(members, settings, Ballot.NONE, last);
         rig.settle(rig.election.start(rig.now));
         rig.now += T.toNanos();
         rig.standsUntilCandidate();

@@ -277,6 +277,31 @@ final class TransferCoordinatorTest {
         assertThat(step(new Level(N3))).containsExactly(new Effect.Send("n3", new CampaignNow(1, 0)));
     }
 
+    /** A leader is elected with 100 entries, and applies one of them in each T. */
+    private static Beats replaying(int from, long appliedByN2, boolean healthy) {
+        Rig restarted = Rig.leading(THREE, ElectionSettings.of(T), new EntryId(100, 1));
+        Beats replay = new Beats(restarted);
+        EntryId end = new EntryId(120, 1);
+        for (int applied = from; applied < from + 8; applied++) {
+            replay.pass(T, healthProbes(restarted, end, 120, 120, applied), new Says(N2, end, appliedByN2, healthy, 0));
+        }
+        return replay;
+    }
+
+    @Test
+    void leaderThatStillReplaysItsLogTransfersToAVoterThatHasAppliedIt() {
+        assertThat(replaying(1, 120, true).when(says(new Chosen(N2))))
+                .hasSize(1)
+                .allMatch(beat -> beat >= 40 && beat <= 43);
+    }
+
+    @Test
+    void replayingLeaderStaysIfItFinishesSoonOrNoVoterCouldServe() {
+        assertThat(replaying(97, 120, true).only(Effect.HandOver.class)).isEmpty();
+        assertThat(replaying(1, 90, true).only(Effect.HandOver.class)).isEmpty();
+        assertThat(replaying(1, 120, false).only(Effect.HandOver.class)).isEmpty();
+    }
+
     @Test
     void leaderWithAStalledFoldStaysIfNoHealthyVoterHasAppliedMore() {
         beats.pass(

@@ -22,6 +22,10 @@ final class RelayMutants {
                 Mutant.of("queries ignore the probes", "relaying", "a query waits for each unreachable member in turn")
                         .patch(FINDER, "out.addAll(client.onlyReaches(found.last(), members, now));", "")
                         .caughtByUnitTest(ANY_LINKS),
+                Mutant.of("late confirmation ignored", "§8", "a client with slow replies never finds the leader")
+                        .patch("core/client/ReadTracker.java", "search.confirmedBy(from);", "search.answeredBy(from);")
+                        .caughtByUnitTest("io.murmuration.core.client.LeaderSearchTest"
+                                + "#findsALeaderThatConfirmsAfterTheSearchHasMovedOn"),
                 Mutant.of("route flaps", "relaying", "requests keep returning to a link that is too slow for them")
                         .patch(FINDER, "directAt = route == null ? directAt : now;", "")
                         .caughtByUnitTest(REQUESTS + "aRelayIsKeptForAWhileIfTheDirectLinkSoonFailsAgain"),

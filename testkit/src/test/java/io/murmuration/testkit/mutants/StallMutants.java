@@ -28,6 +28,10 @@ final class StallMutants {
                                 "return false;")
                         .withFaults("HUNG_FOLD")
                         .caughtBy("PROMPT_RESIGNATION"),
+                Mutant.of("replaying leader stays", "stalls", "no caller is answered until its replay ends")
+                        .patch(TRANSFER, "if (ready != null)", "if (false)")
+                        .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
+                                + "#leaderThatStillReplaysItsLogTransfersToAVoterThatHasAppliedIt"),
                 Mutant.of("hung Log not detected", "stalls", "a leader that cannot accept commands stays leader")
                         .patch(DETECTOR, "return hangs(log, now);", "return false;")
                         .withFaults("HUNG_LOG")
