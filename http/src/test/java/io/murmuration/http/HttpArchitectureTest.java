@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.spi.GroupHost;
 import io.murmuration.spi.HttpMemory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ final class HttpArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(resideOutsideOfPackage("io.murmuration..")
                         .or(resideInAnyPackage("io.murmuration", "io.murmuration.machine", "io.murmuration.http.."))
-                        .or(belongToAnyOf(SealedTypes.class, HttpMemory.class)))
+                        .or(belongToAnyOf(SealedTypes.class, GroupHost.class, HttpMemory.class)))
                 .check(CLASSES);
     }
 
