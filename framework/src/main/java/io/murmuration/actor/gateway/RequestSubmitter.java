@@ -319,7 +319,11 @@ public final class RequestSubmitter {
         RequestObserver requests = recorderOf(asked);
         // Waiters have their own part of the budget, and an operator must get through an overload.
         long bytes = requests == null ? 0 : RequestInbox.size(asked) + TRACKING_BYTES;
-        boolean exceeds = requests != null && !memory.admits(bytes) && stopped == null;
+        boolean exceeds = requests != null && !memory.admits(bytes);
+        String why = stopped;
+        if (exceeds && why != null) {
+            return refused(requests, closed(why));
+        }
         if (requests != null) {
             if (exceeds && !(isIntervention(asked) && memory.pool().overdraw(bytes))) {
                 return refused(
@@ -334,7 +338,7 @@ public final class RequestSubmitter {
             requests.observe(asked.outcome(), asked.askedAt());
         }
         boolean taken = inbox.offer(asked);
-        String why = stopped;
+        why = stopped;
         if (!taken) {
             release(bytes, exceeds);
             return refused(requests, why == null ? overloaded() : closed(why));

@@ -650,4 +650,28 @@ class GatewayTest {
         assertThat(first).succeedsWithin(Duration.ofSeconds(30));
         assertThat(submitter.intervene(discard, Duration.ofMinutes(1))).isNotDone();
     }
+
+    @Test
+    void aStoppedGatewayTakesNoMemoryBeyondTheBudget() {
+        NodeMemory memory = new NodeMemory(() -> 1_000, 1_000, false, Heap.UNLIMITED, () -> 0);
+        memory.pool(MemoryUse.REQUESTS).open().add(1_000);
+        GatewayHandle handle = new GatewayHandle(
+                new ActorPort(fixture.gateway),
+                CompletableFuture.completedFuture("Stopped."),
+                GroupRecorder.disabled(),
+                memory);
+        RequestSubmitter submitter = new RequestSubmitter(
+                "bank",
+                handle,
+                GatewayFixture.MACHINE.commands(),
+                new GatewayFixture.TextCodec(),
+                fixture.settings,
+                neverRun -> {});
+
+        assertThat(submitter.ask(new Add(1), Duration.ofMinutes(1)))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(NotAppliedException.Closed.class);
+        assertThat(memory.pool(MemoryUse.REQUESTS).held()).isEqualTo(1_000);
+    }
 }
