@@ -435,7 +435,7 @@ public final class AppliedState<S> {
         }
         KeptFold known = kept.take(id);
         if (known != null) {
-            return reuse(id, now, known, answers);
+            return reuse(id, now, known, answers, () -> {});
         }
         Folded<S> folded = folded(id, now, command);
         if (growth != null) {
@@ -460,8 +460,7 @@ public final class AppliedState<S> {
         if (timer == null) {
             chain.add(id, now, Kind.NO_OP, 0);
         } else if (known != null) {
-            managed.timers.cancel(timer.key());
-            reuse(id, now, known, null);
+            reuse(id, now, known, null, () -> managed.timers.cancel(timer.key()));
             fired++;
         } else if (aborted == null) {
             Folded<S> folded = admitted(timer, folded(id, now, timer.command()));
@@ -505,8 +504,7 @@ public final class AppliedState<S> {
             managed.remove(completed.key(), first);
             chain.add(id, now, Kind.EFFECT_COMPLETED, 0);
         } else if (known != null) {
-            managed.remove(completed.key(), first);
-            reuse(id, now, known, null);
+            reuse(id, now, known, null, () -> managed.remove(completed.key(), first));
         } else {
             Folded<S> folded = admitted(first, folded(id, now, completed.result()));
             commit(id, now, folded, null, () -> managed.remove(completed.key(), first));
@@ -644,11 +642,12 @@ public final class AppliedState<S> {
     }
 
     /** Like {@link #commit}, with the result of the entry's dry run. */
-    private Reply reuse(EntryId id, LogTime now, KeptFold known, @Nullable ReplyBatcher answers) {
+    private Reply reuse(EntryId id, LogTime now, KeptFold known, @Nullable ReplyBatcher answers, Runnable removal) {
         if (observed) {
             // Observers receive decoded values, which only a fold has.
             var unused = folded(id, now, known.command());
         }
+        removal.run();
         if (results != null) {
             results.reused(id.index(), known.sums());
         }

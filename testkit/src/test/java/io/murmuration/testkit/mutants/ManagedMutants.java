@@ -22,7 +22,10 @@ final class ManagedMutants {
                         .withJobs("CRASH")
                         .caughtBy("TIMER_ONCE"),
                 Mutant.of("a fired timer stays", "timers", "a timer fires twice")
-                        .patch(STATE, "() -> managed.timers.cancel(timer.key())", "() -> {}")
+                        .patch(
+                                STATE,
+                                "folded, null, () -> managed.timers.cancel(timer.key())",
+                                "folded, null, () -> {}")
                         .withJobs("CRASH")
                         .caughtBy("TIMER_ONCE", "MANAGED_STATE"),
                 Mutant.of("a snapshot omits timers", "timers", "a timer never fires after a restart")

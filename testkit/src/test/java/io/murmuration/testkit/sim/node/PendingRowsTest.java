@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
@@ -15,6 +16,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -196,6 +198,23 @@ final class PendingRowsTest {
 
         assertThat(leader.ask("k".repeat(256), new Add("a"))).isInstanceOf(Payload.Proposed.class);
         assertThat(sum(leader)).isEqualTo(28);
+    }
+
+    @Test
+    void anObserverOfAReusedFoldSeesTheTableBeforeItsTimerIsRemoved() {
+        List<Long> sizes = new ArrayList<>();
+        LoneLeader leader = new LoneLeader(
+                folds().build()
+                        .observed((command, meta, before, result) ->
+                                sizes.add(RowTable.of(before).rowBytes())),
+                FeatureLevel.LATEST);
+        leader.ask(null, new SendLater("a"));
+        long withTimer = leader.machine.appliedState().table().rowBytes();
+        sizes.clear();
+
+        leader.pass(2_000);
+
+        assertThat(sizes).containsExactly(withTimer);
     }
 
     @Test
