@@ -151,9 +151,9 @@ final class Progress {
         return state == State.DAMAGED ? 0 : match;
     }
 
-    /** Resets its silence after a period in which it was sent nothing. */
+    /** Resets its silence after a period in which it was sent nothing. A removed one would then never be dismissed. */
     void resetSilence(long now) {
-        heardAt = now;
+        heardAt = leaving() ? heardAt : now;
     }
 
     /** When it last replied, or when tracking began. */

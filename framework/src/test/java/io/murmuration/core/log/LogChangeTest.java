@@ -670,6 +670,24 @@ class LogChangeTest {
     }
 
     @Test
+    void quiescentPeriodsDoNotKeepASilentRemovedNode() {
+        ChangeRig rig = ChangeRig.leading(THREE);
+        rig.orders(new RemoveMembers(List.of("b")));
+        rig.acks("a");
+        rig.acks("a");
+
+        rig.passes(Logs.T.multipliedBy(11), () -> {
+            rig.perform(rig.log.doze(true, rig.now));
+            rig.perform(rig.log.doze(false, rig.now));
+            rig.acks("a");
+        });
+        rig.effects.clear();
+        rig.passes(Logs.T.multipliedBy(5), () -> rig.acks("a"));
+
+        assertThat(rig.spokenTo()).containsExactly("a");
+    }
+
+    @Test
     void replaceSwapsAWipedVoterForItsNewIncarnation() {
         Peer wiped = new Peer("b", new UUID(9, 9));
         ChangeRig rig = ChangeRig.leading(THREE);
