@@ -2,6 +2,7 @@ package io.murmuration.actor.driver;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * Bounds the size of all logs in a node's journal. Each log is entitled to an equal share, and may also use what the
@@ -14,11 +15,15 @@ public final class LogDiskBudget {
     private static final long STEP_BYTES = 64 << 10;
     private static final long INTERVAL_NANOS = 1_000_000_000;
 
-    private final long bytesMax;
+    private final LongSupplier bytesMax;
     private final AtomicLong held = new AtomicLong();
     private final AtomicInteger parts = new AtomicInteger();
 
     public LogDiskBudget(long bytesMax) {
+        this(() -> bytesMax);
+    }
+
+    public LogDiskBudget(LongSupplier bytesMax) {
         this.bytesMax = bytesMax;
     }
 
@@ -38,7 +43,7 @@ public final class LogDiskBudget {
 
         /** Reports the log's size. Returns whether it should be told its limits again. */
         boolean adjust(long bytes, long now) {
-            if (Math.abs(bytes - counted) < Math.min(STEP_BYTES, bytesMax / 16) && now - dueAt < 0) {
+            if (Math.abs(bytes - counted) < Math.min(STEP_BYTES, bytesMax.getAsLong() / 16) && now - dueAt < 0) {
                 return false;
             }
             held.addAndGet(bytes - counted);
@@ -49,15 +54,15 @@ public final class LogDiskBudget {
 
         /** What compaction aims at. The equal share applies only once the logs hold half of the budget. */
         long routineShare() {
-            return held.get() > bytesMax / 2 ? equalShare() : limit();
+            return held.get() > bytesMax.getAsLong() / 2 ? equalShare() : limit();
         }
 
         private long equalShare() {
-            return Math.max(Math.min(SHARE_BYTES_MIN, bytesMax), bytesMax / parts.get());
+            return Math.max(Math.min(SHARE_BYTES_MIN, bytesMax.getAsLong()), bytesMax.getAsLong() / parts.get());
         }
 
         long limit() {
-            return Math.max(equalShare(), bytesMax - (held.get() - counted));
+            return Math.max(equalShare(), bytesMax.getAsLong() - (held.get() - counted));
         }
 
         void leave() {

@@ -62,7 +62,10 @@ final class JournalReads {
             reader.awaited = ++number;
             reader.first = first;
             reader.entries = List.of();
-            reader.bytes = Math.min(state.limits().readBytes(), state.tail().bytesAfter(first - 1));
+            long limit = owner instanceof Local
+                    ? state.limits().readBytes()
+                    : state.limits().followerReadBytes(bytes() - reader.bytes);
+            reader.bytes = Math.min(limit, state.tail().bytesAfter(first - 1));
             state.emit(new Effect.Read(number, first, state.tail().evictedTo(), reader.bytes));
         }
         return List.of();
@@ -82,7 +85,10 @@ final class JournalReads {
     void shrink() {
         readers.values()
                 .removeIf(reader -> reader.entries.size() > 1
-                        && reader.bytes > 2 * state.limits().readBytes());
+                        && reader.bytes
+                                > Math.max(
+                                        2 * state.limits().readBytes(),
+                                        state.limits().followerReadBytes(0)));
     }
 
     void forgetFollowers() {

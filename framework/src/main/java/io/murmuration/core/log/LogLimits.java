@@ -63,13 +63,21 @@ final class LogLimits {
     }
 
     /**
-     * The size of a read. Each follower may hold one, and the Machine two. A read can take as long as a write, so tiny
-     * ones would never catch up. They therefore borrow from the node's memory, as proposals do.
+     * The size of a read. Each follower may hold at least this, and the Machine twice this. A read can take as long as
+     * a write, so tiny ones would never catch up. They therefore borrow from the node's memory, as proposals do.
      */
     long readBytes() {
         long parts = 4 * (state.members().everyone().count() + 1);
         long least = Math.min(Leader.BATCHES_MAX * Leader.BATCH_BYTES, bytesMax() / parts);
         return Math.max(least, Math.min(ApplyWindow.SLICE_BYTES, heapBytes() / parts));
+    }
+
+    /**
+     * Few followers lag at once, so each may take up to half of the heap for reads while the others leave that free.
+     */
+    long followerReadBytes(long heldByOthers) {
+        long free = Math.min(heapBytes() / 8, heapBytes() / 4 - heldByOthers);
+        return Math.max(readBytes(), Math.min(ApplyWindow.SLICE_BYTES, free));
     }
 
     /** How much may wait in the Machine, where eviction cannot free it. */

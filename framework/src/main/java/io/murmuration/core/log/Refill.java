@@ -14,6 +14,31 @@ final class Refill {
     private long beganAt;
     private long reported;
 
+    /** The snapshot that was on offer T to 2 T ago, the one to follow it, and when that was offered. */
+    private long oldestOffer;
+
+    private long nextOffer;
+    private long nextOfferAt;
+    private boolean overtaken;
+
+    void offered(long index, boolean first, long timeout, long now) {
+        if (first || now - nextOfferAt >= timeout) {
+            oldestOffer = first ? index : nextOffer;
+            nextOffer = index;
+            nextOfferAt = now;
+        }
+    }
+
+    /** Records that compaction had passed a snapshot when its pull arrived. */
+    void overtaken() {
+        overtaken = true;
+    }
+
+    /** Once that has happened, the oldest snapshot for which a first pull may be on its way. */
+    long pinOfOffers() {
+        return overtaken ? oldestOffer : CompactedPrefix.NO_PIN;
+    }
+
     /** The index of the snapshot that the follower is pulling or has pulled; 0 if no refill is in progress. */
     long snapshot() {
         return snapshot;

@@ -314,6 +314,10 @@ final class Replication {
     void pulled(Peer peer, long snapshot, long now) {
         Progress progress = followers.get(peer);
         if (progress != null) {
+            if (snapshot != progress.refill().snapshot()
+                    && snapshot < state.tail().base().index()) {
+                progress.refill().overtaken();
+            }
             progress.pulled(snapshot, state.tail().lastIndex(), now);
         }
     }
@@ -333,9 +337,18 @@ final class Replication {
         for (Progress progress : followers.values()) {
             if (!progress.leaving()) {
                 pin = Math.min(pin, withinLimits(progress, progress.pin(PULL_TIMEOUTS * timeout(), now)));
+                pin = Math.min(pin, pinOfOffers(progress, now));
             }
         }
         return pin;
+    }
+
+    /** If snapshots follow each other within a round trip, compaction would pass each one before its pull arrives. */
+    private long pinOfOffers(Progress progress, long now) {
+        boolean expected = progress.state() == Progress.State.SNAPSHOTTING && now - progress.heardAt() < timeout();
+        return expected
+                ? Math.max(progress.refill().pinOfOffers(), state.limits().floor())
+                : CompactedPrefix.NO_PIN;
     }
 
     /** A follower that needs more than the log may retain pins nothing, because a part would be of no use to it. */
@@ -416,6 +429,8 @@ final class Replication {
         Held snapshot = state.prefix().held();
         if (snapshot != null && snapshot.last().index() >= state.tail().base().index()) {
             sendLineageIfDue(progress);
+            boolean first = progress.state() != Progress.State.SNAPSHOTTING;
+            progress.refill().offered(snapshot.last().index(), first, timeout(), now);
             long sequence = progress.offered(now);
             state.emit(new Effect.Send(progress.peer().node(), new SnapshotOffer(term, sequence, snapshot)));
             return true;
@@ -471,6 +486,7 @@ final class Replication {
                 break;
             }
             if (lags(progress)) {
+
                 long piece = Math.min(bytesMax, pacer.pieceBytes(now));
                 bytesMax = evicted ? Entry.size(readBack(progress, piece)) : tail.sliceBytes(progress.next(), piece);
                 if (!pacer.admit(progress.nextSequence(), bytesMax, now)) {

@@ -80,6 +80,13 @@ class LogReadBackTest {
     }
 
     @Test
+    void aFollowerThatLagsAloneReadsWithTheSharesOfOthers() {
+        awaitRead();
+
+        assertThat(rig.reads).extracting(Effect.Read::bytesMax).containsExactly(HEAP / 8);
+    }
+
+    @Test
     void entriesAreRetainedUntilTheFollowerHasCaughtUpWithTheLoad() {
         awaitRead();
         for (int written : List.of(100, 150, 20)) {

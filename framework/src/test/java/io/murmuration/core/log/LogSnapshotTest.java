@@ -276,6 +276,24 @@ class LogSnapshotTest {
     }
 
     @Test
+    void afterCompactionHasOvertakenAPullItWaitsBrieflyForTheNextOnes() {
+        ReplicatedLog log = leaderThatDropped(3);
+        long sequence = offer(mismatch(log, "a", EntryId.NONE, 0)).sequence();
+        commitAll(log);
+        log.compact(held(4, 1), T);
+        log.compact(held(5, 1), 2 * T);
+        log.pulled(peer("a"), 3, 2 * T);
+        log.receive(peer("a"), new Mismatched(2, sequence, EntryId.NONE), 2 * T);
+
+        log.compact(held(6, 2), 2 * T);
+        EntryId pinned = log.base();
+        log.compact(held(6, 2), 3 * T);
+
+        assertThat(pinned).isEqualTo(id(5, 1));
+        assertThat(log.base()).isEqualTo(id(6, 2));
+    }
+
+    @Test
     void followerThatRepliesButDoesNotPullDoesNotBlockCompaction() {
         ReplicatedLog log = leaderThatDropped(3);
         mismatch(log, "a", EntryId.NONE, 0);

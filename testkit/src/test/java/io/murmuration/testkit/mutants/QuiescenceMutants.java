@@ -14,6 +14,10 @@ final class QuiescenceMutants {
 
     static List<Mutant> quiescent() {
         return List.of(
+                Mutant.of("quiescence keeps a removed node", "quiescence", "it never erases its replica")
+                        .patch("core/log/Progress.java", "leaving() ? heardAt : now", "now")
+                        .caughtByUnitTest(
+                                "io.murmuration.core.log.LogChangeTest#quiescentPeriodsDoNotKeepASilentRemovedNode"),
                 Mutant.of(
                                 "quiescent follower trusts its leader forever",
                                 QUIESCENCE,

@@ -13,6 +13,10 @@ final class ReadBackMutants {
 
     static List<Mutant> reading() {
         return List.of(
+                Mutant.of("offers pin nothing", SOURCE, "a distant follower downloads one snapshot after another")
+                        .patch("core/log/Refill.java", "overtaken = true;", "")
+                        .caughtByUnitTest("io.murmuration.core.log.LogSnapshotTest"
+                                + "#afterCompactionHasOvertakenAPullItWaitsBrieflyForTheNextOnes"),
                 Mutant.of(
                                 "entry evicted before its fsync",
                                 SOURCE,

@@ -174,4 +174,9 @@ public interface Environment {
             super(null, null, false, false);
         }
     }
+
+    /** The disk space for the log of each group. */
+    default long logDiskBytesMax() {
+        return journal().diskBytes();
+    }
 }

@@ -55,7 +55,7 @@ public final class SimHost {
         scans = new EntityScans();
         SimNode first = nodes.get(0);
         linkWindows = new LinkWindows();
-        logDisk = new LogDiskBudget(first.environment().journal().diskBytes() * nodes.size());
+        logDisk = new LogDiskBudget(() -> first.environment().logDiskBytesMax() * nodes.size());
         Environment environment = first.environment();
         memory = new MemoryBudget(
                 new NodeMemory(
