@@ -17,7 +17,7 @@ public final class NodeMemory {
     public static final String KEY = "murmuration.heap-bytes-max";
 
     private final LongSupplier bytesMax;
-    private final long logBytesMax;
+    private final LongSupplier logBytesMax;
     private final boolean onDisk;
     private final int weights;
     private final Heap heap;
@@ -30,6 +30,10 @@ public final class NodeMemory {
      * @param onDisk whether tables are on disk; otherwise their part goes to the other uses
      */
     public NodeMemory(LongSupplier bytesMax, long logBytesMax, boolean onDisk, Heap heap, LongSupplier clock) {
+        this(bytesMax, () -> logBytesMax, onDisk, heap, clock);
+    }
+
+    public NodeMemory(LongSupplier bytesMax, LongSupplier logBytesMax, boolean onDisk, Heap heap, LongSupplier clock) {
         this.bytesMax = bytesMax;
         this.logBytesMax = logBytesMax;
         this.onDisk = onDisk;
@@ -69,7 +73,7 @@ public final class NodeMemory {
         }
         long unit = (total - Math.min(dataMax, pool(MemoryUse.DATA).held())) / weights;
         if (use == MemoryUse.LOGS || use == MemoryUse.WATCHES) {
-            unit = Math.min(unit, logBytesMax / (MemoryUse.LOGS.weight + MemoryUse.WATCHES.weight));
+            unit = Math.min(unit, logBytesMax.getAsLong() / (MemoryUse.LOGS.weight + MemoryUse.WATCHES.weight));
         }
         return unit * weight(use);
     }

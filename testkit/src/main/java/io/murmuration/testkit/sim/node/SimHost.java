@@ -59,7 +59,13 @@ public final class SimHost {
         Environment environment = first.environment();
         memory = new MemoryBudget(
                 new NodeMemory(
-                        environment::heapBytesMax, environment.memoryBytesMax(), true, Heap.UNLIMITED, first::nanos),
+                        environment::heapBytesMax,
+                        () -> environment.heapBytesMax() == Long.MAX_VALUE
+                                ? Long.MAX_VALUE
+                                : environment.memoryBytesMax(),
+                        true,
+                        Heap.UNLIMITED,
+                        first::nanos),
                 first::nanos);
         memoryChecker = new MemoryChecker(memory.node());
         heartbeats = several() ? new SimHeartbeats(this) : null;
