@@ -228,6 +228,18 @@ class HeldTimersTest {
     }
 
     @Test
+    void anEffectThatIsDiscardedDuringItsBackoffIsNotRetried() {
+        lead(builder -> builder);
+        leader.submit(group.proposed("send", mail("k", "one")));
+        leader.fail();
+
+        leader.intervene(Kind.DISCARD_EFFECT, group.effect(0).id().toString());
+        leader.after(600_000);
+
+        assertThat(leader.running).isEmpty();
+    }
+
+    @Test
     void anEffectsAgeIgnoresJumpsOfTheWallClock() {
         lead(builder -> builder);
         leader.submit(group.proposed("send", mail("k", "one")));

@@ -149,6 +149,7 @@ final class ElectionMutants {
                                         + " @Override public boolean equals(Object o)"
                                         + " { return o instanceof Peer p && p.node.equals(node); }"
                                         + " @Override public int hashCode() { return node.hashCode(); }")
+                        .from(32)
                         .caughtBy(
                                 "ELECTION_SAFETY",
                                 "NEVER_FORGETS",

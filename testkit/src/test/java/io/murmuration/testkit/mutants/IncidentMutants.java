@@ -27,6 +27,7 @@ final class IncidentMutants {
                                 "this.commit = recovered.commit();",
                                 "this.commit = recovered.base().index();")
                         .withFaults(RESTORES)
+                        .from(10)
                         .caughtBy("COMMIT_SURVIVES", "CORE: is committed up to"),
                 Mutant.of("fork halts only one replica", "forks", "the other members keep serving")
                         .patch(MONITOR, "port.halt(forked.fork());", "port.describe(from);")

@@ -120,9 +120,7 @@ final class PendingWorkMutants {
                         .caughtByUnitTest(HELD + "anOperatorDiscardsATimerOnceAndCannotRetryOneThatIsNotSetAside"),
                 Mutant.of("a discarded effect is still retried", "effects", "a receiver gets what an operator removed")
                         .patch("core/apply/leader/Deliveries.java", "retries.remove(head);", "")
-                        .withJobs("UNRELIABLE_RECEIVER")
-                        .from(28)
-                        .caughtBy("EFFECT_ORDER"),
+                        .caughtByUnitTest(HELD + "anEffectThatIsDiscardedDuringItsBackoffIsNotRetried"),
                 Mutant.of("ages follow the wall clock", "effects", "a stuck effect looks new")
                         .patch(
                                 "core/model/ManagedState.java",

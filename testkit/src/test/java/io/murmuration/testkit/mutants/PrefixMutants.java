@@ -145,8 +145,7 @@ final class PrefixMutants {
                                 PREFIX,
                                 "if (!stateless || last.index() < state.tail().base().index()) {",
                                 "if (last.index() < state.tail().base().index()) {")
-                        .from(65)
-                        .caughtBy("CORE: the applied index must increase"));
+                        .caughtByUnitTest(INSTALLING + "aSnapshotThatIsCommittedAlreadyIsNotNeeded"));
     }
 
     static List<Mutant> recovery() {

@@ -47,8 +47,8 @@ final class QuiescenceMutants {
                                 QUIESCENCE,
                                 "the node looks alive although its replica has stopped")
                         .patch(VIGIL, "return List.copyOf(nodes);", "return List.of();")
-                        .amongGroups(GROUPS)
-                        .caughtBy("WAKES"),
+                        .caughtByUnitTest("io.murmuration.core.election.VigilTest#"
+                                + "stoppedGroupNotifiesTheNodesThatMayBeMonitoringIt"),
                 Mutant.of(
                                 "replica stop announced only to nodes it relied on",
                                 QUIESCENCE,

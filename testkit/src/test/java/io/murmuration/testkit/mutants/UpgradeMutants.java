@@ -67,6 +67,7 @@ final class UpgradeMutants {
                                         + " machineVersion)",
                                 "new Members(voting, leaving, learning, orders)")
                         .withFaults(UPGRADES)
+                        .from(6)
                         .caughtBy("FEATURE_LEVEL"));
     }
 
