@@ -80,7 +80,8 @@
     <jmh.version>1.37</jmh.version>
     <xchart.version>3.8.8</xchart.version>
     <uplot.version>1.6.30</uplot.version>
-    <!-- Version 5 needs Jackson 3. -->
+    <classmate.version>1.7.0</classmate.version>
+    <!-- Only for the compatibility tests, which build 0.3.0 with it. -->
     <jsonschema-generator.version>4.38.0</jsonschema-generator.version>
     <swagger-ui.version>5.35.1</swagger-ui.version>
 

@@ -127,6 +127,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For the HTTP API of 0.3.0. -->
+    <dependency>
+      <groupId>com.github.victools</groupId>
+      <artifactId>jsonschema-generator</artifactId>
+      <version>${jsonschema-generator.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- To compile the releases' Spring Boot starter. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

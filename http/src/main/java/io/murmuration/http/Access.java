@@ -15,15 +15,16 @@ import org.slf4j.LoggerFactory;
  * Who a caller is, and what it may do.
  *
  * @param authenticator null if all callers are anonymous
- * @param bearer whether the authenticator reads bearer tokens
+ * @param challenge the value of WWW-Authenticate, which every 401 needs (RFC 9110, 15.5.2)
  */
 record Access(
         @Nullable Function<HttpRequest, Optional<String>> authenticator,
-        boolean bearer,
+        String challenge,
         BiPredicate<String, Object> rule) {
-    static final Access OPEN = new Access(null, false, (caller, request) -> true);
+    static final Access OPEN = new Access(null, "", (caller, request) -> true);
 
     private static final Logger LOG = LoggerFactory.getLogger(Access.class);
+    private static final Pattern CHALLENGE = Pattern.compile("[\\w.+-]+([ ,][ -~]*)?");
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
 
     Access withTokens(Function<String, Optional<String>> callerOf) {
@@ -33,19 +34,28 @@ record Access(
                         .map(BEARER::matcher)
                         .filter(Matcher::matches)
                         .flatMap(match -> callerOf.apply(match.group(1))),
-                true);
+                "Bearer");
     }
 
-    Access withAuthenticator(Function<HttpRequest, Optional<String>> callerOf, boolean readsTokens) {
+    Access withAuthenticator(Function<HttpRequest, Optional<String>> callerOf, String asking) {
+        if (!CHALLENGE.matcher(asking).matches()) {
+            throw new IllegalArgumentException(
+                    "A challenge must be a scheme and its parameters in printable ASCII, such as"
+                            + " Basic realm=\"shop\".");
+        }
         if (authenticator != null) {
             throw new IllegalArgumentException("The HTTP API already identifies its callers. Use only one of"
                     + " murmuration.http.tokens-file, bearerTokens and authenticating.");
         }
-        return new Access(Objects.requireNonNull(callerOf, "callerOf"), readsTokens, rule);
+        return new Access(Objects.requireNonNull(callerOf, "callerOf"), asking, rule);
     }
 
     Access withRule(BiPredicate<String, Object> allowed) {
-        return new Access(authenticator, bearer, rule.and(allowed));
+        return new Access(authenticator, challenge, rule.and(allowed));
+    }
+
+    boolean bearer() {
+        return challenge.matches("(?i)Bearer( .*)?");
     }
 
     /** Whether any request can be refused. */
@@ -67,13 +77,9 @@ record Access(
             caller = "";
         }
         if (caller.isEmpty()) {
-            throw new Refusal(
-                    bearer
-                            ? Problem.of(
-                                            Problem.Code.UNAUTHENTICATED,
-                                            "This request needs a valid token, sent as Authorization: Bearer TOKEN.")
-                                    .withHeader("WWW-Authenticate", "Bearer")
-                            : Problem.of(Problem.Code.UNAUTHENTICATED, "This request needs valid credentials."));
+            String needed = bearer() ? "a valid token, sent as Authorization: Bearer TOKEN" : "valid credentials";
+            throw new Refusal(Problem.of(Problem.Code.UNAUTHENTICATED, "This request needs " + needed + ".")
+                    .withHeader("WWW-Authenticate", challenge));
         }
         return caller;
     }

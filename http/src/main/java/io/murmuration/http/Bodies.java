@@ -45,7 +45,8 @@ final class Bodies {
 
     private static boolean isJson(HttpEntity body) {
         MediaType type = body.getContentType().mediaType();
-        return type.isApplication() && type.subType().equals("json");
+        return type.isApplication()
+                && (type.subType().equals("json") || type.subType().endsWith("+json"));
     }
 
     /** Counts a large body until the request has finished. The stage fails only with a {@link Refusal}. */

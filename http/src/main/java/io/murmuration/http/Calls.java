@@ -78,15 +78,27 @@ final class Calls {
             if (!exchange.wantsVersion()) {
                 return exchange.query(query).thenApply(Answer::of);
             }
-            String known = exchange.knownVersion();
-            return orAtTimeout(
-                    exchange.awaitChange(query, exchange.waits() ? known : null)
-                            .thenApply(found -> new Answer(
-                                    found.value(),
-                                    found.version(),
-                                    !found.version().equals(known))),
-                    () -> CompletableFuture.completedFuture(new Answer(null, known, false)));
+            String only = exchange.known().only();
+            if (only != null && exchange.waits()) {
+                return changed(exchange, query, only);
+            }
+            return changed(exchange, query, null)
+                    .thenCompose(current -> current.changed()
+                                    || !exchange.waits()
+                                    || exchange.known().all()
+                            ? CompletableFuture.completedFuture(current)
+                            : changed(exchange, query, current.version()));
         };
+    }
+
+    /** Waits for another version than this one. Without one, it reads the current answer. */
+    private static CompletionStage<Answer> changed(Exchange exchange, Query<?> query, @Nullable String version) {
+        CompletionStage<Answer> next = exchange.awaitChange(query, version)
+                .thenApply(found -> new Answer(
+                        found.value(), found.version(), !exchange.known().contains(found.version())));
+        return version == null
+                ? next
+                : orAtTimeout(next, () -> CompletableFuture.completedFuture(new Answer(null, version, false)));
     }
 
     private static <A> CompletionStage<Answer> until(

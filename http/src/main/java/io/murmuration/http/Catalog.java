@@ -5,6 +5,7 @@ import io.murmuration.GroupClient;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.http.json.InvalidInput;
 import io.murmuration.http.json.RecordShape;
+import io.murmuration.http.json.Schemas;
 import io.murmuration.http.json.Shapes;
 import io.murmuration.http.json.Types;
 import io.murmuration.machine.Command;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 
@@ -100,8 +102,8 @@ final class Catalog {
         return operations.values();
     }
 
-    List<Shapes> shapes() {
-        return List.of(requests, replies);
+    Schemas schemas(Set<String> reserved) {
+        return new Schemas(requests, replies, reserved);
     }
 
     /** Checks the rules that span operations. */
@@ -110,7 +112,7 @@ final class Catalog {
             throw new IllegalArgumentException("The HTTP API exposes nothing. Call command or query first.");
         }
         verifyNames();
-        shapes().forEach(shapes -> shapes.places().forEach(this::verifyNotPrivate));
+        List.of(requests, replies).forEach(shapes -> shapes.places().forEach(this::verifyNotPrivate));
         for (Check<?> check : checks) {
             if (operations.keySet().stream().noneMatch(check.type()::isAssignableFrom)) {
                 throw new IllegalArgumentException(

@@ -14,8 +14,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -40,9 +38,6 @@ final class Endpoint {
     static final HttpResponse UNCACHED = HttpResponse.create()
             .addHeader(RawHeader.create("Cache-Control", "no-store"))
             .addHeader(RawHeader.create("X-Content-Type-Options", "nosniff"));
-
-    /** A proxy that compresses responses makes their tags weak. */
-    private static final Pattern ENTITY_TAG = Pattern.compile("(?:W/)?\"([!#-~]{1,128})\"");
 
     private static final int QUEUED_ANSWERS_MAX = 8;
 
@@ -186,7 +181,7 @@ final class Endpoint {
             var unused = accepted.thenCompose(value -> operation
                             .call()
                             .run(exchange, value)
-                            .thenApplyAsync(answer -> success(operation, value, answer), encoder))
+                            .thenApplyAsync(answer -> success(operation, sharingKey(request, value), answer), encoder))
                     .exceptionallyAsync(
                             failure -> failures.toProblem(failure, operation, exchange.outcome())
                                     .toResponse(),
@@ -194,6 +189,13 @@ final class Endpoint {
                     .thenAccept(exchange::finish);
         }
         return exchange.response();
+    }
+
+    /** Equal queries share their answer's bytes. That keeps the query, which no budget counts, so it must be small. */
+    private static Object sharingKey(HttpRequest request, Object query) {
+        return request.entity().getContentLengthOption().orElse(Long.MAX_VALUE) <= BodyBudget.SMALL_BYTES
+                ? query
+                : new Object();
     }
 
     /** No budget counts a queued answer. Beyond a few, the group's thread encodes them, which slows its reads. */
@@ -211,13 +213,17 @@ final class Endpoint {
     private void checkOriginAndMethod(HttpRequest request, Target target) {
         guard.checkHost(request);
         if (target.operation().kind().isCommand()) {
-            requireMethod(request.method().equals(HttpMethods.POST), "POST");
+            requireMethod(isPost(request), "POST");
             guard.checkWrite(request);
         } else if (target.events()) {
             requireMethod(request.method().equals(HttpMethods.GET), "GET");
         } else {
-            requireMethod(isRead(request), "GET, HEAD");
+            requireMethod(isRead(request) || isPost(request), "GET, HEAD, POST");
         }
+    }
+
+    private static boolean isPost(HttpRequest request) {
+        return request.method().equals(HttpMethods.POST);
     }
 
     private static boolean isRead(HttpRequest request) {
@@ -236,9 +242,11 @@ final class Endpoint {
         int max = api.settings().waitSecondsMax();
         OptionalInt wait = kind == Operation.Kind.COMMAND ? OptionalInt.empty() : parameters.takeNumber(WAIT, max);
         Duration timeout = Duration.ofSeconds(wait.orElse(kind.hasCondition() ? max : 0));
-        if (kind.isCommand()) {
+        if (isPost(request)) {
             parameters.requireNone();
             bodies.check(request.entity());
+        }
+        if (kind.isCommand()) {
             String key = Headers.single(request, IdempotencyKeys.HEADER);
             if (key == null && kind.needsKey()) {
                 throw new Refusal(
@@ -246,22 +254,16 @@ final class Endpoint {
                         "This operation needs an Idempotency-Key header, because its wait can fail after the command"
                                 + " is applied. Send a new value for each command, and keep it for retries.");
             }
-            return new Exchange.Options(key == null ? null : IdempotencyKeys.scoped(caller, key), timeout, false, null);
+            return new Exchange.Options(
+                    key == null ? null : IdempotencyKeys.scoped(caller, key), timeout, false, KnownVersions.NONE);
         }
-        String tag = kind == Operation.Kind.QUERY ? Headers.single(request, "If-None-Match") : null;
-        if (tag == null) {
-            return new Exchange.Options(null, timeout, wait.isPresent(), null);
-        }
-        Matcher version = ENTITY_TAG.matcher(tag);
-        if (!version.matches()) {
-            throw new Refusal(Problem.Code.INVALID, "If-None-Match must be one ETag of this query, with its quotes.");
-        }
-        return new Exchange.Options(null, timeout, true, version.group(1));
+        KnownVersions known = kind == Operation.Kind.QUERY ? KnownVersions.ifNoneMatch(request) : KnownVersions.NONE;
+        return new Exchange.Options(null, timeout, wait.isPresent() || !known.equals(KnownVersions.NONE), known);
     }
 
     private CompletionStage<Object> receive(
             HttpRequest request, Operation operation, QueryParameters parameters, Exchange exchange) {
-        if (operation.kind().isCommand()) {
+        if (isPost(request)) {
             return bodies.receive(request, exchange)
                     .thenApply(body -> operation.request().read(StrictJson.parse(body.asByteBuffer())));
         }

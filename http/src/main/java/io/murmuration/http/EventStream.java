@@ -16,7 +16,9 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
@@ -33,6 +35,10 @@ final class EventStream {
 
     /** Shorter than the idle timeouts of common proxies. */
     private static final int KEEP_ALIVE_SECONDS = 15;
+
+    /** Without this header, nginx holds events back until its buffer is full. */
+    private static final HttpResponse UNBUFFERED =
+            Endpoint.UNCACHED.addHeader(RawHeader.create("X-Accel-Buffering", "no"));
 
     private static final int START_SECONDS_MAX = 10;
     private static final ByteString KEEP_ALIVE = ByteString.fromString(":\n\n");
@@ -75,7 +81,7 @@ final class EventStream {
 
     static Exchange.Options options(HttpRequest request, HttpSettings settings) {
         Duration timeout = Duration.ofSeconds(Math.min(KEEP_ALIVE_SECONDS, settings.waitSecondsMax()));
-        return new Exchange.Options(null, timeout, true, Headers.single(request, LAST_ID));
+        return new Exchange.Options(null, timeout, true, KnownVersions.of(Headers.single(request, LAST_ID)));
     }
 
     /** Reads the first answer before it responds, so that a failure has its own status. */
@@ -83,7 +89,7 @@ final class EventStream {
         var unused = accepted.thenCompose(value -> {
                     Query<?> query = (Query<?>) value;
                     return exchange.awaitChange(query, null)
-                            .thenApply(first -> first.version().equals(exchange.knownVersion())
+                            .thenApply(first -> exchange.known().contains(first.version())
                                     ? Position.of(first.version(), KEEP_ALIVE)
                                     : event(query, first))
                             .thenAcceptAsync(
@@ -112,7 +118,7 @@ final class EventStream {
                     }
                 });
         exchange.response()
-                .complete(Endpoint.UNCACHED.withEntity(
+                .complete(UNBUFFERED.withEntity(
                         HttpEntities.createChunked(ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), events)));
     }
 

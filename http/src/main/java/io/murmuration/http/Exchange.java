@@ -21,13 +21,8 @@ final class Exchange {
      *
      * @param key the group's idempotency key
      * @param timeout of each wait; zero for none
-     * @param knownVersion of the answer that the caller has
      */
-    record Options(
-            @Nullable String key,
-            Duration timeout,
-            boolean wantsVersion,
-            @Nullable String knownVersion) {}
+    record Options(@Nullable String key, Duration timeout, boolean wantsVersion, KnownVersions known) {}
 
     /** A version is a linearizable read, which needs time even if the caller does not wait. */
     private final Duration readTimeout;
@@ -58,9 +53,8 @@ final class Exchange {
         return options.wantsVersion();
     }
 
-    @Nullable
-    String knownVersion() {
-        return options.knownVersion();
+    KnownVersions known() {
+        return options.known();
     }
 
     CompletableFuture<HttpResponse> response() {

@@ -121,8 +121,9 @@ public final class HttpApi {
     }
 
     /**
-     * Exposes a query. {@code StockOf} becomes {@code GET /stock-of}, whose parameters are the record's components. A
-     * caller can also wait for the answer to change, by a long poll or at {@code GET /stock-of/events}.
+     * Exposes a query. {@code StockOf} becomes {@code GET /stock-of}, whose parameters are the record's components, and
+     * {@code POST /stock-of}, whose body has them. A caller can also wait for the answer to change, by a long poll or
+     * at {@code GET /stock-of/events}.
      *
      * @param type the query's record
      * @return this builder
@@ -191,8 +192,22 @@ public final class HttpApi {
      * @return this builder
      */
     public HttpApi authenticating(Function<HttpRequest, Optional<String>> callerOf) {
+        return authenticating("Custom", callerOf);
+    }
+
+    /**
+     * Identifies callers like {@link #authenticating(Function)}, and tells those that are refused which scheme to use.
+     * Browsers and many clients send a password only after such a challenge.
+     *
+     * @param challenge the header {@code WWW-Authenticate} of a 401, such as {@code Basic realm="shop"}
+     * @param callerOf returns the caller's name
+     * @return this builder
+     * @throws IllegalArgumentException if the challenge is not valid in that header
+     * @since 0.4.0
+     */
+    public HttpApi authenticating(String challenge, Function<HttpRequest, Optional<String>> callerOf) {
         changing();
-        access = access.withAuthenticator(callerOf, false);
+        access = access.withAuthenticator(callerOf, challenge);
         return this;
     }
 

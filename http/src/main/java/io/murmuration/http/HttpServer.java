@@ -36,6 +36,7 @@ public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final String PEKKO = "pekko.http.server.";
     private static final String RECEIVE_BUFFER = "socket-options.so-receive-buffer-size";
+    private static final String URI_MODE = "parsing.uri-parsing-mode";
     private static final long RECEIVE_BYTES_MIN = 16 << 10;
 
     /** For sending the responses of the requests that the end of the grace period has aborted. */
@@ -106,6 +107,10 @@ public final class HttpServer implements AutoCloseable {
         Config config = api.system().settings().config();
         Map<String, Object> own = new HashMap<>();
         own.put("pipelining-limit", 2);
+        if (!config.hasPath(PEKKO + URI_MODE) && HttpSettings.isDefault(config, "pekko.http." + URI_MODE)) {
+            // Browsers leave characters such as [, { and | in a query as they are, which RFC 3986 does not allow.
+            own.put(URI_MODE, "relaxed");
+        }
         long heapBytes = Runtime.getRuntime().maxMemory();
         int connections = settings.connectionsMax(config, heapBytes);
         own.put("max-connections", connections);

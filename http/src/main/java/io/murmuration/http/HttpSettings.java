@@ -97,7 +97,7 @@ record HttpSettings(
         return isDefault(all, key) ? own : Math.max(own, all.getInt(key));
     }
 
-    private static boolean isDefault(Config config, String key) {
+    static boolean isDefault(Config config, String key) {
         return "reference.conf".equals(config.getValue(key).origin().resource());
     }
 

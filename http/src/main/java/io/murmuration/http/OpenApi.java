@@ -1,5 +1,7 @@
 package io.murmuration.http;
 
+import static io.murmuration.http.json.Schemas.described;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -22,9 +24,10 @@ final class OpenApi {
     private static final String JSON = "application/json";
     private static final String PROBLEM_JSON = "application/problem+json";
     private static final Pattern WORD = Pattern.compile("-(.)");
-    private static final String CONVENTIONS = "64-bit integers and decimals are JSON strings. Errors are RFC 9457"
-            + " problems, whose `outcome` tells whether a command took effect. Retry 503 and 504 on any node, with the"
-            + " same `Idempotency-Key`.";
+    private static final String CONVENTIONS =
+            "Replies have 64-bit integers and decimals as strings. Errors are RFC 9457"
+                    + " problems, whose `outcome` tells whether a command took effect. Retry 503 and 504 on any"
+                    + " node, with the same `Idempotency-Key`.";
 
     private final Definition api;
     private final Schemas schemas;
@@ -32,7 +35,7 @@ final class OpenApi {
 
     private OpenApi(Definition api) {
         this.api = api;
-        this.schemas = new Schemas(api.catalog().shapes(), Set.of(PROBLEM));
+        this.schemas = api.catalog().schemas(Set.of(PROBLEM));
     }
 
     static String of(Definition api) {
@@ -52,13 +55,19 @@ final class OpenApi {
         for (Operation operation : api.catalog().operations()) {
             boolean command = operation.kind().isCommand();
             paths.putObject("/" + operation.name())
-                    .set(command ? "post" : "get", command ? command(operation) : query(operation));
+                    .set(command ? "post" : "get", command ? command(operation) : query(operation, false));
             if (!command) {
                 paths.putObject("/" + operation.name() + Endpoint.EVENTS).set("get", events(operation));
             }
         }
+        // Last, so that these take no name from another operation.
+        for (Operation operation : api.catalog().operations()) {
+            if (!operation.kind().isCommand()) {
+                paths.withObjectProperty("/" + operation.name()).set("post", query(operation, true));
+            }
+        }
         ObjectNode components = document.putObject("components");
-        components.set("schemas", schemas.definitions(paths).set(PROBLEM, problemSchema()));
+        components.set("schemas", schemas.definitions().set(PROBLEM, problemSchema()));
         if (api.access().bearer()) {
             components.putObject("securitySchemes").set("bearer", typed("http").put("scheme", "bearer"));
             security.addObject().putArray("bearer");
@@ -80,9 +89,7 @@ final class OpenApi {
         } else if (operation.kind() == Operation.Kind.COMMAND_THEN_AWAIT) {
             parameters.add(waitParameter(operation, "How long to wait for the result, after the command is applied."));
         }
-        post.putObject("requestBody")
-                .put("required", true)
-                .set("content", content(JSON, schemas.of(Types.of(operation.type()))));
+        addBody(post, operation);
         ObjectNode responses = success(post, operation);
         JsonNode rejected = Schemas.reference(PROBLEM);
         if (operation.rejection() != null) {
@@ -99,10 +106,19 @@ final class OpenApi {
         return post;
     }
 
-    private ObjectNode query(Operation operation) {
-        ObjectNode get = start(operation, "");
-        ArrayNode parameters = fields(get, operation);
-        ObjectNode responses = success(get, operation);
+    private void addBody(ObjectNode post, Operation operation) {
+        post.putObject("requestBody")
+                .put("required", true)
+                .set("content", content(JSON, schemas.of(Types.of(operation.type()))));
+    }
+
+    private ObjectNode query(Operation operation, boolean byPost) {
+        ObjectNode described = start(operation, byPost ? "ByPost" : "");
+        ArrayNode parameters = byPost ? described.putArray("parameters") : fields(described, operation);
+        if (byPost) {
+            addBody(described, operation);
+        }
+        ObjectNode responses = success(described, operation);
         if (operation.kind().hasCondition()) {
             parameters.add(waitParameter(operation, "How long to wait for the expected answer."));
         } else {
@@ -113,7 +129,7 @@ final class OpenApi {
             response(responses, "304", "The answer has not changed.");
         }
         addCommonProblems(responses);
-        return get;
+        return described;
     }
 
     private ObjectNode events(Operation operation) {
@@ -188,7 +204,7 @@ final class OpenApi {
     }
 
     private static ObjectNode problemSchema() {
-        ObjectNode schema = typed("object");
+        ObjectNode schema = typed("object").put("additionalProperties", true);
         ObjectNode properties = schema.putObject("properties");
         ObjectNode type = typed("string");
         Stream.of(Problem.Code.values()).map(Problem.Code::uri).forEach(type.putArray("examples")::add);
@@ -230,10 +246,6 @@ final class OpenApi {
         ObjectNode content = object();
         content.putObject(mediaType).set("schema", schema);
         return content;
-    }
-
-    private static ObjectNode described(ObjectNode node, @Nullable String description) {
-        return description == null ? node : node.put("description", description);
     }
 
     private static ObjectNode typed(String type) {

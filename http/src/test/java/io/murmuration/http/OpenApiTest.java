@@ -56,17 +56,15 @@ final class OpenApiTest {
     }
 
     @Test
-    void theSchemaRefusesWhatTheServerRefuses() throws IOException {
+    void theSchemaOfAReplyRefusesWhatTheServerNeverWrites() throws IOException {
         JsonNode document = Wire.JSON.readTree(api.openApi());
         String[][] edits = {
             {"\"9007199254740993\"", "9007199254740993"},
             {"\"0.10\"", "0.10"},
             {"\"flag\":true,", ""},
             {"\"flag\":true", "\"flag\":null"},
-            {"\"flag\":true", "\"flag\":true,\"more\":1"},
             {"-128", "-129"},
             {"\"type\":\"Point\",", ""},
-            {"\"maybe\":{", "\"maybe\":{\"type\":\"Point\","},
             {"GREEN", "BLUE"},
             {"\"RED\":null", "\"BLUE\":null"},
             {"\"7\":", "\"seven\":"},
@@ -77,6 +75,16 @@ final class OpenApiTest {
                     .as(edit[1])
                     .isNotEmpty();
         }
+    }
+
+    @Test
+    void onlyTheTypesOfRepliesAllowNewFields() throws IOException {
+        JsonNode document = Wire.JSON.readTree(api.openApi());
+        String later = Everything.JSON.replaceAll("\"(numbers|flag|x|parts|value)\":", "\"more\":1,$0");
+        String request = "{\"more\":1,\"name\":\"a\",\"value\":" + Everything.JSON + "}";
+
+        assertThat(errors(document, STORE + "/responses/200" + JSON, later)).isEmpty();
+        assertThat(errors(document, STORE + "/requestBody" + JSON, request)).hasSize(1);
     }
 
     @Test

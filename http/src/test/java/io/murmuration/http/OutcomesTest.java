@@ -118,7 +118,7 @@ final class OutcomesTest {
                         .summary())
                 .isEqualTo("200 \"1\"");
         assertThat(get(PORT, "/add").headers()).containsEntry("Allow", "POST");
-        assertThat(post(PORT, "/value-of?name=a", "").summary()).isEqualTo("405 wrong-method not-applied");
+        assertThat(post(PORT, "/value-of/events?name=a", "").summary()).isEqualTo("405 wrong-method not-applied");
         assertThat(post(PORT, "/secret-reset", "{\"name\":\"form\"}").summary()).isEqualTo("404 not-found not-applied");
         assertThat(TestNode.valueOf("form")).isOne();
     }

@@ -80,6 +80,31 @@ final class WaitingTest {
     }
 
     @Test
+    void aLongPollTakesAListOfTagsOrTheWildcard() throws IOException {
+        String path = "/value-of?name=list";
+        try (HttpServer server = blocking(spy, "");
+                Wire poll = new Wire(server.port())) {
+            int port = server.port();
+            String tag = get(port, path + "&wait=0").headers().get("ETag");
+            for (String known :
+                    new String[] {"*", "\"a,b\", W/" + tag, ",\"\" ,," + tag + ",", "\"a\"\r\nIf-None-Match: " + tag}) {
+                Wire.Reply same = get(port, path, "If-None-Match: " + known);
+                assertThat(same.summary()).as(known).isEqualTo("304");
+                assertThat(same.headers()).containsEntry("ETag", tag);
+            }
+            assertThat(get(port, path + "&wait=30", "If-None-Match: \"a\", \"b\"")
+                            .summary())
+                    .isEqualTo("200 \"0\"");
+            assertThat(get(port, path, "If-None-Match: " + tag + ", b").body()).contains("400", "with their quotes");
+
+            poll.send("POST", "/value-of?wait=30", "{\"name\":\"list\"}", "If-None-Match: \"a\", " + tag);
+            spy.awaitWaiters(1);
+            TestNode.add("list", 5);
+            assertThat(poll.receive().summary()).isEqualTo("200 \"5\"");
+        }
+    }
+
+    @Test
     void aCommandThatAwaitsIsAppliedOnceHoweverOftenItWaits() throws IOException {
         String key = "Idempotency-Key: join";
         try (HttpServer server = blocking(spy, "");
@@ -137,7 +162,10 @@ final class WaitingTest {
     @Test
     void anAbortInvitesNoRetryOfACommandThatWasAppliedWithoutAKey() {
         Exchange exchange = new Exchange(
-                TestNode.COUNTERS, new Exchange.Options(null, Duration.ZERO, false, null), Duration.ofSeconds(5), null);
+                TestNode.COUNTERS,
+                new Exchange.Options(null, Duration.ZERO, false, KnownVersions.NONE),
+                Duration.ofSeconds(5),
+                null);
         exchange.ask(new Add("aborted", 1)).toCompletableFuture().join();
 
         exchange.abort();

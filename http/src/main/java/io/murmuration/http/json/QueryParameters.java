@@ -25,7 +25,11 @@ public final class QueryParameters {
         for (String pair : rawQuery.isEmpty() ? new String[0] : rawQuery.split("&", -1)) {
             int equals = pair.indexOf('=');
             if (!pair.isEmpty()) {
-                values.computeIfAbsent(decode(equals < 0 ? pair : pair.substring(0, equals)), name -> new ArrayList<>())
+                String name = decode(equals < 0 ? pair : pair.substring(0, equals));
+                // Axios, jQuery and Rails mark a repeated parameter with brackets.
+                values.computeIfAbsent(
+                                name.endsWith("[]") ? name.substring(0, name.length() - 2) : name,
+                                absent -> new ArrayList<>())
                         .add(equals < 0 ? "" : decode(pair.substring(equals + 1)));
             }
         }
@@ -57,16 +61,18 @@ public final class QueryParameters {
         if (!values.isEmpty()) {
             throw new InvalidInput("has the unknown parameter "
                     + InvalidInput.shorten(values.keySet().iterator().next())
-                    + " in its URL. A command's fields belong in the JSON body.");
+                    + " in its URL. The fields of a POST belong in its JSON body.");
         }
     }
 
     public Object read(RecordShape record) {
         ObjectNode fields = JsonNodeFactory.instance.objectNode();
         values.forEach((name, texts) -> {
-            Shape shape = record.component(name).shape();
+            RecordShape.Component component = record.component(name);
             try {
-                fields.set(name, toJson(shape, texts));
+                if (!isLeftBlank(component, texts)) {
+                    fields.set(name, toJson(component.shape(), texts));
+                }
             } catch (InvalidInput invalid) {
                 throw invalid.inside(name);
             }
@@ -77,6 +83,19 @@ public final class QueryParameters {
             }
         }
         return record.read(fields);
+    }
+
+    /** A form sends the inputs that are left blank too. That means no value, unless the empty text is one. */
+    private static boolean isLeftBlank(RecordShape.Component component, List<String> texts) {
+        if (component.isRequired() || !texts.equals(List.of(""))) {
+            return false;
+        }
+        try {
+            component.shape().read(toJson(component.shape(), texts));
+            return false;
+        } catch (InvalidInput noValue) {
+            return true;
+        }
     }
 
     private static JsonNode toJson(Shape shape, List<String> texts) {

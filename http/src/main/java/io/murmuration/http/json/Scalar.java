@@ -2,12 +2,14 @@ package io.murmuration.http.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,13 +21,20 @@ import org.jspecify.annotations.Nullable;
 record Scalar(
         String expected, ObjectNode schema, Function<JsonNode, @Nullable Object> parser, Function<Object, String> text)
         implements Shape {
+    private static final Pattern JSON_NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
 
     @Override
     public Object read(JsonNode json) {
         Object value;
         try {
             value = parser.apply(json);
-        } catch (IllegalArgumentException | DateTimeException | ArithmeticException invalid) {
+        } catch (DateTimeException invalid) {
+            if (invalid.getCause() instanceof DateTimeException cause) {
+                throw new InvalidInput("is not a valid date or time: "
+                        + InvalidInput.shorten(String.valueOf(cause.getMessage())) + ".");
+            }
+            value = null;
+        } catch (IllegalArgumentException | ArithmeticException invalid) {
             value = null;
         }
         if (value == null) {
@@ -48,18 +57,16 @@ record Scalar(
         }
     }
 
-    @Override
-    public boolean isText() {
+    private boolean isText() {
         return schema.path("type").asText().equals("string");
     }
 
-    /** Text that is not JSON, or is padded, becomes a string, so that the error says what was expected. */
     @Override
     public JsonNode fromText(String text) {
-        try {
-            return text.strip().equals(text) ? Shape.super.fromText(text) : TextNode.valueOf(text);
-        } catch (InvalidInput notJson) {
-            return TextNode.valueOf(text);
+        if (schema.path("type").asText().equals("number")
+                && JSON_NUMBER.matcher(text).matches()) {
+            return StrictJson.parse(text);
         }
+        return !isText() && text.equals("null") ? NullNode.getInstance() : TextNode.valueOf(text);
     }
 }

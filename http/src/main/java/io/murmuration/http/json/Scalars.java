@@ -1,5 +1,6 @@
 package io.murmuration.http.json;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
@@ -14,18 +15,19 @@ import java.time.OffsetDateTime;
 import java.time.Period;
 import java.time.YearMonth;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.TemporalAccessor;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,19 +35,16 @@ import org.jspecify.annotations.Nullable;
 final class Scalars {
     private static final String WHOLE = "^-?(0|[1-9][0-9]*)$";
 
-    /** The exponent is short, because a fold that adds 1 to 1e999999999 would compute all its digits. */
     private static final String DECIMAL = "^-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]{1,3})?$";
 
-    private static final String ROUNDED = " (JavaScript would round a number)";
+    private static final Pattern UUID_FORMS =
+            Pattern.compile("(?:urn:uuid:|\\{)?(\\p{XDigit}{8})-?(\\p{XDigit}{4})-?(\\p{XDigit}{4})-?(\\p{XDigit}{4})"
+                    + "-?(\\p{XDigit}{12})}?");
     private static final Map<Class<?>, Scalar> BY_TYPE = new HashMap<>();
 
     static {
         add(
-                new Scalar(
-                        "true or false",
-                        schema("boolean"),
-                        in -> in.isBoolean() ? in.asBoolean() : null,
-                        Object::toString),
+                new Scalar("true or false", schema("boolean"), Scalars::truth, Object::toString),
                 boolean.class,
                 Boolean.class);
         add(integer(Byte.MIN_VALUE, Byte.MAX_VALUE, n -> (byte) n), byte.class, Byte.class);
@@ -53,15 +52,16 @@ final class Scalars {
         add(integer(Integer.MIN_VALUE, Integer.MAX_VALUE, n -> n), int.class, Integer.class);
         add(floating("float", n -> (float) n), float.class, Float.class);
         add(floating("double", n -> n), double.class, Double.class);
+        add(quoted("a 64-bit integer", WHOLE, "10", "int64", Scalars::int64), long.class, Long.class);
+        add(quoted("an integer", WHOLE, "10", null, NumberInput::whole), BigInteger.class);
         add(
-                number("a 64-bit integer in a string, such as \"10\"", WHOLE, "10", Long::valueOf, "int64"),
-                long.class,
-                Long.class);
-        add(number("an integer in a string, such as \"10\"", WHOLE, "10", BigInteger::new, null), BigInteger.class);
-        add(
-                number("a decimal in a string, such as \"9.95\"", DECIMAL, "9.95", BigDecimal::new, null),
+                quoted(
+                        "a decimal such as 9.95, with an exponent below 1000",
+                        DECIMAL,
+                        "9.95",
+                        null,
+                        NumberInput::decimal),
                 BigDecimal.class);
-
         add(text("a string of valid Unicode", schema("string"), Scalars::unicode, Object::toString), String.class);
         add(
                 text(
@@ -75,22 +75,24 @@ final class Scalars {
                 text(
                         "a string in Base64",
                         schema("string").put("contentEncoding", "base64"),
-                        Base64.getDecoder()::decode,
+                        Scalars::base64,
                         bytes -> Base64.getEncoder().encodeToString((byte[]) bytes)),
                 byte[].class);
         add(like("123e4567-e89b-42d3-a456-426614174000", "uuid", Scalars::uuid, null), UUID.class);
         add(like("https://example.com/a", "uri-reference", URI::create, null), URI.class);
 
-        add(like("2030-01-31T12:00:00Z", "date-time", Scalars::instant, null), Instant.class);
+        add(like("2030-01-31T12:00:00Z", "date-time", TimeInput::instant, null), Instant.class);
         add(
-                like("2030-01-31T12:00:00+01:00", "date-time", OffsetDateTime::parse, DateTimeFormatter.ISO_DATE_TIME),
+                like("2030-01-31T12:00:00+01:00", "date-time", TimeInput::withOffset, DateTimeFormatter.ISO_DATE_TIME),
                 OffsetDateTime.class);
         add(
-                like("2030-01-31T12:00:00+01:00[Europe/Paris]", null, Scalars::zoned, DateTimeFormatter.ISO_DATE_TIME),
+                like(
+                        "2030-01-31T12:00:00+01:00[Europe/Paris]",
+                        null,
+                        TimeInput::zoned,
+                        DateTimeFormatter.ISO_DATE_TIME),
                 ZonedDateTime.class);
-        add(
-                like("2030-01-31T12:00:00", null, LocalDateTime::parse, DateTimeFormatter.ISO_DATE_TIME),
-                LocalDateTime.class);
+        add(like("2030-01-31T12:00:00", null, TimeInput::local, DateTimeFormatter.ISO_DATE_TIME), LocalDateTime.class);
         add(like("2030-01-31", "date", LocalDate::parse, null), LocalDate.class);
         add(like("12:00:00", null, LocalTime::parse, DateTimeFormatter.ISO_TIME), LocalTime.class);
         add(like("2030-01", null, YearMonth::parse, null), YearMonth.class);
@@ -138,7 +140,10 @@ final class Scalars {
         return new Scalar(
                 "a whole number from " + min + " to " + max,
                 schema("integer").put("format", "int32").put("minimum", min).put("maximum", max),
-                in -> in.isInt() && in.intValue() >= min && in.intValue() <= max ? narrow.apply(in.intValue()) : null,
+                in -> {
+                    Long value = int64(in);
+                    return value != null && value >= min && value <= max ? narrow.apply(value.intValue()) : null;
+                },
                 Object::toString);
     }
 
@@ -147,24 +152,25 @@ final class Scalars {
                 "a number within the range of a " + format,
                 schema("number").put("format", format),
                 in -> {
-                    Number value = narrow.apply(in.doubleValue());
-                    boolean vanished = value.doubleValue() == 0 && in.doubleValue() != 0;
-                    return in.isNumber() && Double.isFinite(value.doubleValue()) && !vanished ? value : null;
+                    Double wide = NumberInput.floating(in);
+                    if (wide == null) {
+                        return null;
+                    }
+                    Number value = narrow.apply(wide);
+                    boolean vanished = value.doubleValue() == 0 && wide != 0;
+                    return Double.isFinite(value.doubleValue()) && !vanished ? value : null;
                 },
                 Object::toString);
     }
 
-    private static Scalar number(
-            String expected, String regex, String example, Function<String, Object> parse, @Nullable String format) {
-        Pattern pattern = Pattern.compile(regex);
-        return text(
-                expected + ROUNDED,
-                formatted(example, format).put("pattern", regex),
-                in -> in.length() <= StrictJson.NUMBER_LENGTH_MAX
-                                && pattern.matcher(in).matches()
-                        ? parse.apply(in)
-                        : null,
-                Object::toString);
+    /** A number that is written as a string, because JavaScript would round it. */
+    private static Scalar quoted(
+            String expected,
+            String regex,
+            String example,
+            @Nullable String format,
+            Function<JsonNode, @Nullable Object> parse) {
+        return new Scalar(expected, formatted(example, format).put("pattern", regex), parse, Object::toString);
     }
 
     /** {@code formatter} is for the types whose toString omits zero seconds. */
@@ -199,23 +205,39 @@ final class Scalars {
         return text;
     }
 
-    /** Instant.parse would move a leap second back. */
-    private static @Nullable Instant instant(String text) {
-        TemporalAccessor parsed = DateTimeFormatter.ISO_INSTANT.parse(text);
-        return parsed.query(DateTimeFormatter.parsedLeapSecond()) ? null : Instant.from(parsed);
+    private static @Nullable Long int64(JsonNode json) {
+        BigInteger whole = NumberInput.whole(json);
+        return whole == null ? null : whole.longValueExact();
     }
 
-    /** ZonedDateTime.parse would replace an offset that the zone does not have at that time. */
-    private static @Nullable ZonedDateTime zoned(String text) {
-        TemporalAccessor parsed = DateTimeFormatter.ISO_ZONED_DATE_TIME.parse(text);
-        ZonedDateTime time = ZonedDateTime.from(parsed);
-        return time.getOffset().equals(ZoneOffset.from(parsed)) ? time : null;
+    /** The strings are what Python, PHP and a checkbox put into a URL. */
+    private static @Nullable Boolean truth(JsonNode json) {
+        if (!json.isTextual()) {
+            return json.isBoolean() ? json.booleanValue() : null;
+        }
+        return switch (json.textValue().toLowerCase(Locale.ROOT)) {
+            case "true", "1", "on" -> Boolean.TRUE;
+            case "false", "0", "off" -> Boolean.FALSE;
+            default -> null;
+        };
+    }
+
+    /** Accepts both alphabets, and line breaks. The JDK's decoder for MIME would skip any other character too. */
+    private static byte[] base64(String text) {
+        if (text.contains(" ")) {
+            throw new InvalidInput("has a space, which Base64 does not use. In a URL, percent-encode each plus sign.");
+        }
+        return Base64.getDecoder()
+                .decode(text.replace("\r", "")
+                        .replace("\n", "")
+                        .replace('-', '+')
+                        .replace('_', '/'));
     }
 
     /** UUID.fromString also accepts shortened groups. */
     private static @Nullable UUID uuid(String text) {
-        UUID id = UUID.fromString(text);
-        return id.toString().equalsIgnoreCase(text) ? id : null;
+        Matcher groups = UUID_FORMS.matcher(text);
+        return groups.matches() ? UUID.fromString(groups.replaceFirst("$1-$2-$3-$4-$5")) : null;
     }
 
     private static ObjectNode formatted(String example, @Nullable String format) {

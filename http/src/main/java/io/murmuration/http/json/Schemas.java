@@ -3,71 +3,56 @@ package io.murmuration.http.json;
 import com.fasterxml.classmate.ResolvedType;
 import com.fasterxml.jackson.annotation.JsonClassDescription;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.github.victools.jsonschema.generator.CustomDefinition;
-import com.github.victools.jsonschema.generator.FieldScope;
-import com.github.victools.jsonschema.generator.Option;
-import com.github.victools.jsonschema.generator.OptionPreset;
-import com.github.victools.jsonschema.generator.SchemaBuilder;
-import com.github.victools.jsonschema.generator.SchemaGenerationContext;
-import com.github.victools.jsonschema.generator.SchemaGenerator;
-import com.github.victools.jsonschema.generator.SchemaGeneratorConfigBuilder;
-import com.github.victools.jsonschema.generator.SchemaVersion;
-import java.util.Comparator;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Generates the JSON schemas of one OpenAPI document. The generator derives those of records, and this class tells it
- * where their shapes differ from its defaults. Not thread-safe.
- */
+/** Derives the JSON schemas of one OpenAPI document from the shapes that read and write its values. Not thread-safe. */
 public final class Schemas {
     private static final String FOLDER = "components/schemas";
 
-    private final Map<ResolvedType, Shape> shapes = new LinkedHashMap<>();
+    private final Map<ResolvedType, Shape> shapes = new HashMap<>();
+    private final Set<ResolvedType> inReplies;
     private final Map<ResolvedType, String> names = new HashMap<>();
     private final Set<String> taken;
-    private final SchemaBuilder generator;
+    private final ObjectNode definitions = JsonNodeFactory.instance.objectNode();
+
+    /** Members are defined last, so that a record keeps its own name if one of theirs is the same. */
+    private final Queue<Runnable> families = new ArrayDeque<>();
 
     /** {@code reserved} has the names of the schemas that the document defines itself. */
-    public Schemas(List<Shapes> sources, Set<String> reserved) {
-        sources.forEach(source -> shapes.putAll(source.all()));
+    public Schemas(Shapes requests, Shapes replies, Set<String> reserved) {
+        shapes.putAll(requests.all());
+        shapes.putAll(replies.all());
+        inReplies = replies.all().keySet();
         taken = new HashSet<>(reserved);
-        SchemaGeneratorConfigBuilder config = new SchemaGeneratorConfigBuilder(
-                new ObjectMapper(),
-                SchemaVersion.DRAFT_2020_12,
-                new OptionPreset(
-                        Option.NONPUBLIC_NONSTATIC_FIELDS_WITH_GETTERS,
-                        Option.NONPUBLIC_NONSTATIC_FIELDS_WITHOUT_GETTERS,
-                        Option.DEFINITIONS_FOR_ALL_OBJECTS,
-                        Option.FORBIDDEN_ADDITIONAL_PROPERTIES_BY_DEFAULT,
-                        Option.ALLOF_CLEANUP_AT_THE_END));
-        config.forTypesInGeneral()
-                .withCustomDefinitionProvider(this::define)
-                .withDefinitionNamingStrategy((key, context) -> nameOf(Types.normal(key.getType())))
-                .withDescriptionResolver(scope -> descriptionOf(scope.getType().getErasedType()))
-                .withPropertySorter(Comparator.comparing(member -> 0)); // keeps the declared order
-        config.forFields()
-                .withRequiredCheck(field -> componentOf(field).isRequired())
-                .withNullableCheck(field -> componentOf(field).nullable())
-                .withDescriptionResolver(field -> descriptionOf(componentOf(field)));
-        generator = new SchemaGenerator(config.build()).buildMultipleSchemaDefinitions();
     }
 
-    /** The schema of a type. {@link #definitions} completes the returned object, so do not copy it before. */
+    /** A new schema of a type. That of a record or a sealed interface refers to one of the {@link #definitions}. */
     public ObjectNode of(ResolvedType type) {
-        return generator.createSchemaReference(type);
+        Shape shape = Objects.requireNonNull(shapes.get(type), type::toString);
+        if (shape instanceof Scalar scalar) {
+            return scalar.schema().deepCopy();
+        } else if (shape instanceof OptionalShape optional) {
+            return orNull(of(optional.contentType()));
+        } else if (shape instanceof ListShape list) {
+            ObjectNode array = Scalars.schema("array").set("items", of(list.elementType()));
+            return list.isSet() ? array.put("uniqueItems", true) : array;
+        } else if (shape instanceof MapShape map) {
+            ObjectNode object = Scalars.schema("object").set("additionalProperties", of(map.valueType()));
+            return object.set("propertyNames", Scalars.nameSchema(map.key()));
+        }
+        String name = names.get(type);
+        return reference(name == null ? define(type, shape) : name);
     }
 
     /** The schema of a component that is not null. */
@@ -89,95 +74,75 @@ public final class Schemas {
         return JsonNodeFactory.instance.objectNode().put("$ref", "#/" + FOLDER + "/" + name);
     }
 
-    /** The named schemas to which {@code users} refers, directly or not. Call it once, after the last {@link #of}. */
-    public ObjectNode definitions(JsonNode users) {
-        Map<ResolvedType, FamilyShape> families = new LinkedHashMap<>();
-        shapes.forEach((type, shape) -> {
-            if (shape instanceof FamilyShape family) {
-                families.put(type, family);
-                family.members.values().forEach(member -> of(member.type()));
-            }
-        });
-        ObjectNode all = generator.collectDefinitions(FOLDER);
-        families.forEach((type, family) -> addFamily(type, family, all));
-        ObjectNode used = all.objectNode();
-        copyUsed(users, all, used);
-        return used;
+    /** The named schemas to which the results of {@link #of} refer, directly or not. */
+    public ObjectNode definitions() {
+        while (!families.isEmpty()) {
+            families.remove().run();
+        }
+        return definitions;
     }
 
-    private static void copyUsed(JsonNode user, ObjectNode all, ObjectNode used) {
-        for (JsonNode reference : user.findValues("$ref")) {
-            String name = reference.asText().replace("#/" + FOLDER + "/", "");
-            if (all.has(name) && !used.has(name)) {
-                used.set(name, all.get(name));
-                copyUsed(all.get(name), all, used);
-            }
+    /** Names the type first, because its parts can refer to it. */
+    private String define(ResolvedType type, Shape shape) {
+        String name = unique(simpleName(type));
+        names.put(type, name);
+        ObjectNode schema = described(definitions.putObject(name), descriptionOf(type.getErasedType()));
+        if (shape instanceof FamilyShape family) {
+            families.add(() -> addMembers(schema, type, family));
+        } else {
+            addComponents(schema.setAll(object(type)), (RecordShape) shape);
         }
+        return name;
+    }
+
+    /** A later release may add a field to a reply, which a client that was generated before must accept. */
+    private ObjectNode object(ResolvedType type) {
+        return Scalars.schema("object").put("additionalProperties", inReplies.contains(type));
     }
 
     /** A member has its own schema in each family, because only there does it have the field "type". */
-    private void addFamily(ResolvedType type, FamilyShape family, ObjectNode all) {
-        ObjectNode schema = all.putObject(nameOf(type));
+    private void addMembers(ObjectNode schema, ResolvedType type, FamilyShape family) {
         ArrayNode choices = schema.putArray("oneOf");
         ObjectNode mapping = schema.putObject("discriminator")
                 .put("propertyName", FamilyShape.TYPE)
                 .putObject("mapping");
         family.members.forEach((tag, member) -> {
-            ObjectNode variant = Scalars.schema("object").put("additionalProperties", false);
-            ObjectNode properties = variant.putObject("properties");
-            ArrayNode required = variant.putArray("required").add(FamilyShape.TYPE);
-            properties.set(FamilyShape.TYPE, Scalars.schema("string").put("const", tag));
-            if (member.shape() instanceof Scalar constants) {
-                properties.set(FamilyShape.VALUE, constants.schema());
-                required.add(FamilyShape.VALUE);
+            ObjectNode variant = object(type);
+            addField(variant, FamilyShape.TYPE, Scalars.schema("string").put("const", tag), true);
+            if (member.shape() instanceof RecordShape record) {
+                addComponents(variant, record);
             } else {
-                JsonNode record = all.path(nameOf(member.type()));
-                record.path("properties").properties().forEach(each -> properties.set(each.getKey(), each.getValue()));
-                record.path("required").forEach(required::add);
+                addField(variant, FamilyShape.VALUE, of(member.type()), true);
             }
-            String name = unique(nameOf(type) + tag);
-            all.set(name, variant);
+            String name = unique(names.get(type) + tag);
+            definitions.set(name, variant);
             choices.add(reference(name));
             mapping.set(tag, reference(name).get("$ref"));
         });
     }
 
-    /** Null leaves a record to the generator. */
-    private @Nullable CustomDefinition define(ResolvedType declared, SchemaGenerationContext context) {
-        ResolvedType type = Types.normal(declared);
-        Shape shape = Objects.requireNonNull(shapes.get(type), type::toString);
-        ObjectNode schema = JsonNodeFactory.instance.objectNode();
-        if (shape instanceof Scalar scalar) {
-            schema = scalar.schema().deepCopy();
-        } else if (shape instanceof OptionalShape optional) {
-            schema.putArray("anyOf")
-                    .add(context.createDefinitionReference(optional.contentType()))
-                    .add(Scalars.schema("null"));
-        } else if (shape instanceof ListShape list) {
-            schema.put("type", "array").set("items", context.createDefinitionReference(list.elementType()));
-            if (list.isSet()) {
-                schema.put("uniqueItems", true);
-            }
-        } else if (shape instanceof MapShape map) {
-            schema.put("type", "object")
-                    .set("additionalProperties", context.createDefinitionReference(map.valueType()));
-            schema.set("propertyNames", Scalars.nameSchema(map.key()));
-        } else if (shape instanceof FamilyShape) {
-            schema = reference(nameOf(type));
-        } else {
-            return null;
+    private void addComponents(ObjectNode schema, RecordShape record) {
+        for (RecordShape.Component component : record.components()) {
+            ObjectNode field = component.nullable() ? orNull(of(component.type())) : of(component.type());
+            addField(schema, component.name(), described(field, descriptionOf(component)), component.isRequired());
         }
-        return new CustomDefinition(
-                schema, CustomDefinition.DefinitionType.INLINE, CustomDefinition.AttributeInclusion.NO);
     }
 
-    private RecordShape.Component componentOf(FieldScope field) {
-        Shape owner = shapes.get(Types.normal(field.getDeclaringType()));
-        return ((RecordShape) Objects.requireNonNull(owner)).component(field.getDeclaredName());
+    private static void addField(ObjectNode schema, String name, ObjectNode field, boolean required) {
+        schema.withObjectProperty("properties").set(name, field);
+        if (required) {
+            schema.withArrayProperty("required").add(name);
+        }
     }
 
-    private String nameOf(ResolvedType type) {
-        return names.computeIfAbsent(type, unnamed -> unique(simpleName(type)));
+    private static ObjectNode orNull(ObjectNode present) {
+        ObjectNode either = present.objectNode();
+        either.putArray("anyOf").add(present).add(Scalars.schema("null"));
+        return either;
+    }
+
+    public static ObjectNode described(ObjectNode node, @Nullable String description) {
+        return description == null ? node : node.put("description", description);
     }
 
     private static String simpleName(ResolvedType type) {

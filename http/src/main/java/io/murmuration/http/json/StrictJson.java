@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,6 +30,9 @@ public final class StrictJson {
     /** Bounds the cost of parsing a number, which grows with the square of its length. */
     static final int NUMBER_LENGTH_MAX = 1000;
 
+    static final String UNDERFLOW = "is too close to zero for a double.";
+
+    private static final short GZIP_MAGIC = 0x1F8B;
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** Callers choose the names, so they stay out of Jackson's shared symbol table. */
@@ -41,8 +45,9 @@ public final class StrictJson {
                     .build())
             .build());
 
-    private static final ObjectReader TREES =
-            MAPPER.readerFor(JsonNode.class).with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
+    private static final ObjectReader TREES = MAPPER.readerFor(JsonNode.class)
+            .with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+            .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
 
     private StrictJson() {}
 
@@ -57,6 +62,9 @@ public final class StrictJson {
 
     /** Parses a request's body. An empty one stands for an object without fields. */
     public static JsonNode parse(ByteBuffer body) {
+        if (body.remaining() >= Short.BYTES && body.getShort(body.position()) == GZIP_MAGIC) {
+            throw new InvalidInput("is compressed with gzip. Send its body uncompressed.");
+        }
         String text = decode(body);
         return text.isEmpty()
                 ? MAPPER.createObjectNode()
@@ -64,7 +72,7 @@ public final class StrictJson {
     }
 
     static JsonNode parse(String text) {
-        try (JsonParser parser = new UnderflowGuard(MAPPER.createParser(text))) {
+        try (JsonParser parser = new ExactNumbers(MAPPER.createParser(text))) {
             return parseOne(parser);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -97,19 +105,28 @@ public final class StrictJson {
         return InvalidInput.shorten(parser.getParsingContext().pathAsPointer().toString());
     }
 
-    /** A tree cannot tell a number that is too small for a double from zero. */
-    private static final class UnderflowGuard extends JsonParserDelegate {
+    /** Gives the tree a decimal where one can hold the number, and never a zero for a number that is not. */
+    private static final class ExactNumbers extends JsonParserDelegate {
         private static final Pattern ZERO = Pattern.compile("[-0.]+([eE].*)?");
 
-        UnderflowGuard(JsonParser parser) {
+        ExactNumbers(JsonParser parser) {
             super(parser);
+        }
+
+        @Override
+        public NumberTypeFP getNumberTypeFP() throws IOException {
+            String text = getText();
+            boolean negativeZero = text.startsWith("-") && ZERO.matcher(text).matches();
+            return !negativeZero && NumberInput.DECIMAL.matcher(text).matches()
+                    ? NumberTypeFP.BIG_DECIMAL
+                    : NumberTypeFP.DOUBLE64;
         }
 
         @Override
         public double getDoubleValue() throws IOException {
             double value = super.getDoubleValue();
             if (value == 0 && !ZERO.matcher(getText()).matches()) {
-                throw new InvalidInput(pointerOf(this), "is too close to zero for a double.");
+                throw new InvalidInput(pointerOf(this), UNDERFLOW);
             }
             return value;
         }

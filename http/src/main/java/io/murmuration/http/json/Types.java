@@ -6,7 +6,7 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Optional;
 
-/** Resolves generic types with ClassMate, as the schema generator does, to a form that is equal for equal types. */
+/** Resolves generic types with ClassMate, to a form that is equal for equal types. */
 public final class Types {
     private static final TypeResolver RESOLVER = new TypeResolver();
 
