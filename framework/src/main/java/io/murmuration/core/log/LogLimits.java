@@ -72,9 +72,7 @@ final class LogLimits {
         return Math.max(least, Math.min(ApplyWindow.SLICE_BYTES, heapBytes() / parts));
     }
 
-    /**
-     * Few followers lag at once, so each may take up to half of the heap for reads while the others leave that free.
-     */
+    /** Reads share a quarter of the heap. Few followers lag at once, so one may take half of that if it is free. */
     long followerReadBytes(long heldByOthers) {
         long free = Math.min(heapBytes() / 8, heapBytes() / 4 - heldByOthers);
         return Math.max(readBytes(), Math.min(ApplyWindow.SLICE_BYTES, free));

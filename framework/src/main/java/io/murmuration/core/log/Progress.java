@@ -151,7 +151,7 @@ final class Progress {
         return state == State.DAMAGED ? 0 : match;
     }
 
-    /** Resets its silence after a period in which it was sent nothing. A removed one would then never be dismissed. */
+    /** Resets its silence after a quiescent period, unless it was removed and silence must get it dismissed. */
     void resetSilence(long now) {
         heardAt = leaving() ? heardAt : now;
     }

@@ -486,7 +486,6 @@ final class Replication {
                 break;
             }
             if (lags(progress)) {
-
                 long piece = Math.min(bytesMax, pacer.pieceBytes(now));
                 bytesMax = evicted ? Entry.size(readBack(progress, piece)) : tail.sliceBytes(progress.next(), piece);
                 if (!pacer.admit(progress.nextSequence(), bytesMax, now)) {
