@@ -147,7 +147,10 @@ final class PlacementGroup {
         Move move = effect.move();
         GroupSlot group = slot(effect.shard());
         CompletionStage<?> request = switch (move.kind()) {
-            case REPLICA -> group.setMembers(move.voters(), REQUEST_TIMEOUT);
+            case REPLICA ->
+                move.to() == null
+                        ? group.retainMembers(move.voters(), REQUEST_TIMEOUT)
+                        : group.setMembers(move.voters(), REQUEST_TIMEOUT);
             case REPAIR -> group.replace(Objects.requireNonNull(move.to()), REQUEST_TIMEOUT);
             case LEADER -> group.transferLeadership(Objects.requireNonNull(move.to()), REQUEST_TIMEOUT);
         };

@@ -1,5 +1,6 @@
 package io.murmuration.sharding.routing;
 
+import io.murmuration.DeclinedException;
 import io.murmuration.Group;
 import io.murmuration.GroupAdmin;
 import io.murmuration.GroupClient;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * calls. Thread-safe.
  */
 public final class GroupSlot {
+    private static final List<String> NOBODY = List.of("(no member)");
+
     /** A switch stops waiting once no call has ended for this long: the group may need the switch to make progress. */
     private static final Duration STALL = Duration.ofSeconds(3);
 
@@ -80,6 +83,20 @@ public final class GroupSlot {
         List<String> nodes = List.copyOf(voters);
         return routes.submit(
                 timeout, true, (target, left) -> admin(target).members().set(nodes, left));
+    }
+
+    /**
+     * Removes all members except these voters, and is declined if one of them no longer votes. A learner that seemed
+     * left over may have taken its place since, and {@link #setMembers} would undo that change.
+     */
+    public CompletionStage<MembersView> retainMembers(Collection<String> voters, Duration timeout) {
+        // Removing nobody returns the committed members, and never completes in the middle of another change.
+        return routes.submit(
+                        timeout, true, (target, left) -> admin(target).members().remove(NOBODY, left))
+                .thenCompose(members -> members.voters().containsAll(voters)
+                        ? setMembers(voters, timeout)
+                        : CompletableFuture.failedFuture(new DeclinedException(
+                                "The voters have changed to " + String.join(", ", members.voters()) + ".")));
     }
 
     /** Replaces a voter's lost disk, as {@link Membership#replace} does. */

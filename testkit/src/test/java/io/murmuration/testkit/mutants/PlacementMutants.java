@@ -16,6 +16,12 @@ final class PlacementMutants {
                                 "(rpc instanceof BootstrapProbe && !isClient(from))",
                                 "rpc instanceof BootstrapProbe")
                         .caughtByUnitTest(PLACED + "neverTakesAClientForItsNodesReplica"),
+                Mutant.of("stale removal of a learner", "placement", "a shard moves back and forth")
+                        .patch(
+                                "sharding/routing/GroupSlot.java",
+                                "members.voters().containsAll(voters)",
+                                "!members.voters().isEmpty()")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.shards.StaleRemovalTest#neverAddsAVoter"),
                 Mutant.of("removed replica asks only former peers", "thesis 4.2.3", "its data is never erased")
                         .patch("core/bootstrap/PeerMonitor.java", "nodes.addAll(rotation.next(contacts));", "")
                         .caughtByUnitTest("io.murmuration.core.bootstrap.PeerMonitorTest"

@@ -91,7 +91,7 @@ final class SimProcess implements ClusterView {
         NodeContext context = new NodeContext(
                 simulation.settings(name()),
                 started,
-                new ProcessScheduler(),
+                scheduler(),
                 this,
                 NOPLogger.NOP_LOGGER,
                 () -> false,
@@ -147,6 +147,10 @@ final class SimProcess implements ClusterView {
 
     private boolean reaches(SimProcess other) {
         return other.isUp() && !simulation.isCut(this, other) && !simulation.isCut(other, this);
+    }
+
+    Scheduler scheduler() {
+        return new ProcessScheduler();
     }
 
     /** Its tasks end with the process that created it. */
