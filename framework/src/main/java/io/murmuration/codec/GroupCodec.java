@@ -26,10 +26,14 @@ import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Verification;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.Rejects;
 import io.murmuration.machine.spi.EntityState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
@@ -274,6 +279,35 @@ public class GroupCodec implements Codec {
     }
 
     @Override
+    public Encoded encodeReply(Object reply, Object request) {
+        return checked(reply, true, () -> replyType(request)).encoded();
+    }
+
+    @Override
+    public Encoded encodeRejection(Object rejection, Object command) {
+        return checked(rejection, true, () -> argument(command, Rejects.class)).encoded();
+    }
+
+    @Override
+    public Object copyReply(Object reply, Object request) {
+        return checked(reply, true, () -> replyType(request)).copy();
+    }
+
+    /** Unknown for a request that is both a command and a query, with different replies. */
+    private JavaType replyType(Object request) {
+        JavaType type = argument(request, request instanceof Command<?> ? Command.class : Query.class);
+        return request instanceof Query<?> && !type.equals(argument(request, Query.class))
+                ? TypeFactory.unknownType()
+                : type;
+    }
+
+    private JavaType argument(Object request, Class<?> generic) {
+        JavaType[] found =
+                cbor.mapper().constructType(SealedTypes.classOf(request)).findTypeParameters(generic);
+        return found.length == 0 ? TypeFactory.unknownType() : found[0];
+    }
+
+    @Override
     public Encodings encodeForLog(Object value) {
         Encoded base = null;
         String whyNoBase = "";
@@ -300,7 +334,8 @@ public class GroupCodec implements Codec {
             return reply;
         }
         try {
-            return checked(decode(reply), false).encoded();
+            return checked(decode(reply), false, () -> formOf(reply.manifest()).type())
+                    .encoded();
         } catch (CodecException e) {
             return null;
         }
@@ -317,7 +352,12 @@ public class GroupCodec implements Codec {
     }
 
     private ValueEncoder.Checked checked(Object value, boolean tagged) {
-        ValueEncoder.Checked checked = encoder(value, tagged).encode(value, tagged);
+        return checked(value, tagged, TypeFactory::unknownType);
+    }
+
+    private ValueEncoder.Checked checked(Object value, boolean tagged, Supplier<JavaType> declared) {
+        ValueEncoder.Checked checked =
+                encoder(value, tagged).declaredAs(declared).encode(value, tagged);
         Difference difference = checked.difference();
         if (difference != null && Difference.isFinal(difference)) {
             throw new CodecException(
@@ -329,8 +369,11 @@ public class GroupCodec implements Codec {
         return checked;
     }
 
-    private Object copyUnchecked(Object value) {
-        return encoder(value, true).encode(value, true).copy();
+    private Object copyUnchecked(Object value, JavaType declared) {
+        return encoder(value, true)
+                .declaredAs(() -> declared)
+                .encode(value, true)
+                .copy();
     }
 
     @Override
@@ -612,21 +655,15 @@ public class GroupCodec implements Codec {
                 return new BoundEncoder(serialization, serializer, cbor.roundTrip());
             }
         }
-        List<CborMapping> declared = byDeclaration.entrySet().stream()
-                .filter(each -> each.getKey().getRawClass().isAssignableFrom(type))
-                .map(Map.Entry::getValue)
+        List<CborEncoder> declared = byDeclaration.values().stream()
+                .filter(form -> form.type().isTypeOrSuperTypeOf(type))
+                .sorted(Comparator.comparing(CborMapping::manifest))
+                .map(form -> new CborEncoder(form, cbor.roundTrip()))
                 .toList();
-        if (declared.size() > 1) {
-            throw new CodecException(
-                    type.getName() + " is both a " + declared.get(0).manifest() + " and a "
-                            + declared.get(1).manifest()
-                            + ", so the type to encode it as is ambiguous. Wrap it in a record.",
-                    null);
-        }
         if (declared.isEmpty()) {
             throw unknown(type);
         }
-        return new CborEncoder(declared.get(0), cbor.roundTrip());
+        return declared.size() == 1 ? declared.get(0) : new OverlappingEncoder(declared);
     }
 
     private static CodecException undecodable(int serializer, String manifest, Throwable cause) {

@@ -83,12 +83,12 @@ final class GroupTypes {
      * @throws IllegalArgumentException if a type is unspecific or ambiguous
      */
     static GroupTypes of(StateMachine<?> machine, TypeFactory factory, SerializerBindings bindings) {
-        GroupTypes types = asked(machine.commands(), machine.queries(), factory, bindings);
+        GroupTypes types = ofClient(machine.commands(), machine.queries(), factory, bindings);
         machine.options().effects().forEach(types::addEffect);
         machine.spi().relayed().forEach(types::requireRelayable);
         types.addInitial(EntityState.withoutTable(machine.initial()));
         types.entities = machine.options().entities();
-        types.refuseAmbiguous();
+        types.refuseAmbiguousState();
         return types;
     }
 
@@ -98,16 +98,6 @@ final class GroupTypes {
      * @throws IllegalArgumentException if a type is unspecific or ambiguous
      */
     static GroupTypes ofClient(
-            Collection<Class<?>> commands,
-            Collection<Class<?>> queries,
-            TypeFactory factory,
-            SerializerBindings bindings) {
-        GroupTypes types = asked(commands, queries, factory, bindings);
-        types.refuseAmbiguous();
-        return types;
-    }
-
-    private static GroupTypes asked(
             Collection<Class<?>> commands,
             Collection<Class<?>> queries,
             TypeFactory factory,
@@ -355,15 +345,16 @@ final class GroupTypes {
         }
     }
 
-    /** Rejects declared types whose raw classes overlap, because erasure makes their values indistinguishable. */
-    private void refuseAmbiguous() {
-        List<JavaType> types = List.copyOf(declared.keySet());
-        for (JavaType one : types) {
-            for (JavaType other : types) {
-                if (!one.equals(other) && one.getRawClass().isAssignableFrom(other.getRawClass())) {
-                    throw new IllegalArgumentException(declared.get(one) + " is a " + one.toCanonical() + ", and "
-                            + declared.get(other) + " is a " + other.toCanonical()
-                            + ": their values cannot be told apart at run time. Wrap one of them in a record.");
+    /** Unlike a reply, a generic state has no request that declares its type arguments. */
+    private void refuseAmbiguousState() {
+        for (JavaType state : states.stream().filter(declared::containsKey).toList()) {
+            for (JavaType other : declared.keySet()) {
+                if (!state.equals(other)
+                        && (state.isTypeOrSuperTypeOf(other.getRawClass())
+                                || other.isTypeOrSuperTypeOf(state.getRawClass()))) {
+                    throw new IllegalArgumentException("The state could be a " + state.toCanonical() + ", like "
+                            + declared.get(state) + ", or a " + other.toCanonical() + ", like " + declared.get(other)
+                            + ". Wrap the state, or one of these, in a record.");
                 }
             }
         }

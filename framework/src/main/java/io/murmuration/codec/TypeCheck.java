@@ -8,6 +8,9 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.WriteMode;
 import io.murmuration.core.model.Codec.CodecException;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,10 +26,10 @@ final class TypeCheck {
 
     private final String group;
     private final GroupTypes types;
-    private final UnaryOperator<Object> throughCodec;
+    private final BiFunction<Object, JavaType, Object> throughCodec;
     private final CborSerializer cbor;
 
-    TypeCheck(String group, GroupTypes types, UnaryOperator<Object> throughCodec, CborSerializer cbor) {
+    TypeCheck(String group, GroupTypes types, BiFunction<Object, JavaType, Object> throughCodec, CborSerializer cbor) {
         this.group = group;
         this.types = types;
         this.throughCodec = throughCodec;
@@ -39,10 +42,9 @@ final class TypeCheck {
      * @throws IllegalArgumentException for the first type that cannot be encoded and decoded
      */
     void run(TypeWalk walk) {
-        types.exact().forEach((type, where) -> trySample(where, type, throughCodec));
-        types.declared().forEach((type, where) -> trySample(where, type, throughCodec));
-        types.bound().forEach((type, where) -> trySample(where, type, throughCodec));
-        types.relayed().forEach((type, where) -> trySample(where, type, throughCodec));
+        for (Map<JavaType, String> some : List.of(types.exact(), types.declared(), types.bound(), types.relayed())) {
+            some.forEach((type, where) -> trySample(where, type, value -> throughCodec.apply(value, type)));
+        }
         walk.families().forEach(this::tryFamily);
     }
 
@@ -52,7 +54,7 @@ final class TypeCheck {
      * @throws IllegalArgumentException if it cannot be encoded and decoded
      */
     void initial(Object initial) {
-        roundTrip("the initial state", initial, throughCodec);
+        roundTrip("the initial state", initial, value -> throughCodec.apply(value, TypeFactory.unknownType()));
     }
 
     private void tryFamily(JavaType family) {

@@ -1,10 +1,12 @@
 package io.murmuration.codec;
 
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import io.murmuration.codec.cbor.Difference;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes values of one class, and compares each with its decoded copy. Thread-safe. */
@@ -35,6 +37,11 @@ interface ValueEncoder {
 
     /** Like {@link #encode}, for a state of at most {@code bytesMax} bytes. */
     CheckedState encodeState(Object state, long bytesMax, boolean tagged);
+
+    /** The encoder for a value whose declared type is known. Only a class that fits several types needs it. */
+    default ValueEncoder declaredAs(Supplier<JavaType> declared) {
+        return this;
+    }
 
     /** What {@link #attempt} runs. */
     @FunctionalInterface

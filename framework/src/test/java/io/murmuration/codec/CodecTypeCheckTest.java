@@ -11,6 +11,8 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.murmuration.Group;
 import io.murmuration.actor.codec.CodecTypes;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Command;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -18,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.AbstractMap;
 import java.util.Collection;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,11 +170,24 @@ public class CodecTypeCheckTest {
     record Words() implements Lists, Command<List<String>> {}
 
     @Test
-    void twoDeclaredTypesOfOneShapeAreRefused() {
-        assertRefused(0L, Lists.class)
-                .hasMessageContaining("Longs")
-                .hasMessageContaining("Words")
-                .hasMessageContaining("Wrap one of them in a record");
+    void aGenericStateThatFitsTwoRepliesIsRefused() {
+        assertRefused(List.of(), Lists.class).hasMessageContainingAll("Longs", "Words", "Wrap the state");
+    }
+
+    /** A node that knows only one of the requests must be able to read its reply, even if that is empty. */
+    @Test
+    void eachReplyHasTheTypeThatItsRequestDeclares() {
+        Codec both = GroupCodec.forGroup(system, Group.of("shop", CodecTypes.machine(0L, Lists.class)));
+        Map.of(new Longs(), 7L, new Words(), "7").forEach((request, element) -> {
+            Codec alone = GroupCodec.forClient(system, "shop", List.of(request.getClass()), List.of());
+            for (List<?> reply : List.<List<?>>of(List.of(), List.of(element), new LinkedList<>())) {
+                Encoded encoded = both.encodeReply(reply, request);
+                assertThat(encoded).isEqualTo(alone.encode(reply));
+                assertThat(both.atBaseLevel(encoded)).isEqualTo(alone.atBaseLevel(encoded));
+                assertThat(both.copyReply(reply, request)).isEqualTo(reply);
+                assertThat(both.copy(reply)).isEqualTo(reply);
+            }
+        });
     }
 
     @Test

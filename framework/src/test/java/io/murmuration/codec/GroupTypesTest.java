@@ -130,7 +130,17 @@ class GroupTypesTest {
         assertThatThrownBy(() -> client(ByVague.class)).hasMessageContaining("Vague.value has no specific type");
         assertThatThrownBy(() -> client(ByUnsealed.class))
                 .hasMessageContainingAll("rejection of ByUnsealed", "Seal it");
-        assertThatThrownBy(() -> client(Ambiguous.class)).hasMessageContaining("cannot be told apart");
+    }
+
+    @Test
+    void aReplyAndARejectionMayShareAGenericClass() {
+        Codec codec = client(Ambiguous.class);
+        Box<Object> empty = new Box<>(null);
+
+        assertThat(codec.encodeReply(empty, new Ambiguous()).manifest()).endsWith("Box<java.lang.Long>");
+        assertThat(codec.encodeRejection(empty, new Ambiguous()).manifest()).endsWith("Box<java.lang.String>");
+        assertSurvives(codec, new Box<>(7L));
+        assertSurvives(codec, new Box<>("7"));
     }
 
     @Test

@@ -102,7 +102,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         return submitter.call(
                 timeout,
                 call -> new GatewayMessage.Read(
-                        (state, index) -> unshared(evaluator.answer(state, index, query)),
+                        (state, index) -> unshared(evaluator.answer(state, index, query), query),
                         false,
                         call.askedAt(),
                         call.deadline(),
@@ -119,9 +119,9 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     }
 
     /** The reply belongs to the caller, as it does on any other node, so a mutable one is copied. */
-    private Object unshared(Object reply) {
+    private Object unshared(Object reply, Query<?> query) {
         try {
-            return codec.isShareable(reply) ? reply : codec.copy(reply);
+            return codec.isShareable(reply) ? reply : codec.copyReply(reply, query);
         } catch (Codec.CodecException uncopyable) {
             if (!warnedOfSharing.getAndSet(true)) {
                 LOG.warn(

@@ -160,7 +160,7 @@ final class RemoteQueryHandler {
             return new SpelledKeys.Lookup(keyed);
         }
         Query<?> decoded = decode(query);
-        return (state, index) -> new Indexed<>(index, captured(evaluator.answer(state, index, decoded)));
+        return (state, index) -> new Indexed<>(index, captured(evaluator.answer(state, index, decoded), decoded));
     }
 
     private Query<?> decode(Encoded bytes) {
@@ -181,7 +181,12 @@ final class RemoteQueryHandler {
         if (result instanceof KeyLookup.Result found) {
             send(caller, found.index(), found.reply());
         } else if (result instanceof Indexed<?> read) {
-            send(caller, read.index(), read.value() instanceof Reply encoded ? encoded : encode(read.value()));
+            send(
+                    caller,
+                    read.index(),
+                    read.value() instanceof Unencoded answer
+                            ? encode(answer.value(), answer.query())
+                            : (Reply) read.value());
         } else if (cause instanceof NotAppliedException.QueryFailed failed) {
             send(caller, 0, new Reply.Declined(String.valueOf(failed.getMessage())));
         } else if (cause instanceof NotAppliedException) {
@@ -200,14 +205,16 @@ final class RemoteQueryHandler {
     }
 
     /** A mutable reply is encoded at once, before the next fold can modify it. */
-    private Object captured(Object reply) {
-        return codec.isShareable(reply) ? reply : encode(reply);
+    private Object captured(Object reply, Query<?> query) {
+        return codec.isShareable(reply) ? new Unencoded(reply, query) : encode(reply, query);
     }
 
-    private Reply encode(Object value) {
+    private record Unencoded(Object value, Query<?> query) {}
+
+    private Reply encode(Object value, Query<?> query) {
         Encoded encoded;
         try {
-            encoded = codec.encode(value);
+            encoded = codec.encodeReply(value, query);
         } catch (RuntimeException unencodable) {
             return new Reply.Unencodable(
                     "The reply to the query cannot be encoded: " + QueryEvaluator.describe(unencodable));

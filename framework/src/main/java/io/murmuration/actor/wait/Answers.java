@@ -97,7 +97,7 @@ final class Answers {
                 Object reply = evaluator.answer(state, index, query);
                 Answer.Value next = last;
                 if (next == null || !reply.equals(lastReply)) {
-                    Encoded encoded = codec.encode(reply);
+                    Encoded encoded = codec.encodeReply(reply, query);
                     next = value(reply, encoded, AnswerVersion.of(reply, encoded, codec));
                     lastReply = owned(next);
                     last = next;

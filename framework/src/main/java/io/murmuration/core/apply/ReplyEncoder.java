@@ -36,7 +36,7 @@ final class ReplyEncoder {
     CommandResult outcome(Command<?> command, Applied<?, ?> result) {
         String name = command.getClass().getName();
         if (result.reason() != null) {
-            return declined(result.reason(), result.rejection(), name);
+            return declined(result.reason(), result.rejection(), command);
         }
         if (result.reply() == null && machine.spi().repliesVoid(command)) {
             return withoutDigest(Reply.Replied.VOID);
@@ -47,18 +47,20 @@ final class ReplyEncoder {
             return withoutDigest(none).losing(name, new NullPointerException(none.why()));
         }
         try {
-            return encoded(result.reply(), name);
+            return encoded(result.reply(), command);
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
             return withoutDigest(ReplyLimits.unencodable(name, "")).losing(name, thrown);
         }
     }
 
     /** A rejection whose value cannot be encoded keeps only its reason. */
-    private CommandResult declined(String reason, @Nullable Object value, String command) {
+    private CommandResult declined(String reason, @Nullable Object value, Command<?> command) {
         try {
-            return withoutDigest(ReplyLimits.declined(reason, value == null ? null : codec.encode(value)));
+            return withoutDigest(
+                    ReplyLimits.declined(reason, value == null ? null : codec.encodeRejection(value, command)));
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
-            return withoutDigest(ReplyLimits.declined(reason, null)).losing(command, thrown);
+            return withoutDigest(ReplyLimits.declined(reason, null))
+                    .losing(command.getClass().getName(), thrown);
         }
     }
 
@@ -66,9 +68,10 @@ final class ReplyEncoder {
      * A reply that fails verification is hashed like one that passes. The verdict may depend on the order of a hash
      * collection, which differs between replicas that have not diverged.
      */
-    private CommandResult encoded(Object value, String command) {
+    private CommandResult encoded(Object value, Command<?> request) {
+        String command = request.getClass().getName();
         try {
-            return hashed(value, codec.encode(value), command);
+            return hashed(value, codec.encodeReply(value, request), command);
         } catch (Codec.CodecException e) {
             Encoded refused = e.refused();
             if (refused == null) {

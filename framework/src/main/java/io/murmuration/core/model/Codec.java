@@ -42,6 +42,42 @@ public interface Codec {
     }
 
     /**
+     * Encodes a reply as the type that its request declares.
+     *
+     * @param reply the reply
+     * @param request its command or query
+     * @return its bytes, as for {@link #encode}
+     * @since 0.4.0
+     */
+    default Encoded encodeReply(Object reply, Object request) {
+        return encode(reply);
+    }
+
+    /**
+     * Encodes a rejection as the type that its command declares.
+     *
+     * @param rejection the value of a typed rejection
+     * @param command the rejected command
+     * @return its bytes, as for {@link #encode}
+     * @since 0.4.0
+     */
+    default Encoded encodeRejection(Object rejection, Object command) {
+        return encode(rejection);
+    }
+
+    /**
+     * Copies a reply as the type that its request declares.
+     *
+     * @param reply the reply
+     * @param request its command or query
+     * @return a copy, as for {@link #copy}
+     * @since 0.4.0
+     */
+    default Object copyReply(Object reply, Object request) {
+        return copy(reply);
+    }
+
+    /**
      * Encodes a command at the lowest feature level that preserves it.
      *
      * @param value a command

@@ -11,9 +11,12 @@ public interface ValueCodec {
     /** Encodes a value of one of the group's types. */
     byte[] encode(Object value);
 
+    /** Encodes the answer to a query. */
+    byte[] encodeAnswer(Object answer, Object query);
+
     /** Decodes a value. */
     Object decode(byte[] bytes);
 
     /** The version that a wait gives to this answer. */
-    String versionOf(Object answer);
+    String versionOf(Object answer, Object query);
 }

@@ -77,9 +77,11 @@ public final class PageRequests {
         List<Page.Entry<Object>> entry = entities.find(asked.key()).stream()
                 .map(entity -> new Page.Entry<Object>(asked.key(), entity))
                 .toList();
-        Object answer = answer(application, (Query<?>) codec.decode(asked.query()), new Page<>(entry, asked.next()));
+        Query<?> query = (Query<?>) codec.decode(asked.query());
+        Object answer = answer(application, query, new Page<>(entry, asked.next()));
         return new Answered(
-                codec.encode(answer), read(entities, ReadRows.only(asked.key())).checksum());
+                codec.encodeAnswer(answer, query),
+                read(entities, ReadRows.only(asked.key())).checksum());
     }
 
     /** Applies the application's answer function. */

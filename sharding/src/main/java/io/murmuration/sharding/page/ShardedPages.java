@@ -60,7 +60,7 @@ public record ShardedPages(
 
     private <R> Versioned<R> versioned(Query<R> query, R answer) {
         try {
-            return new Versioned<>(answer, codecs.apply(0).versionOf(Objects.requireNonNull(answer)));
+            return new Versioned<>(answer, codecs.apply(0).versionOf(Objects.requireNonNull(answer), query));
         } catch (RuntimeException unencodable) {
             throw failed(query, unencodable);
         }

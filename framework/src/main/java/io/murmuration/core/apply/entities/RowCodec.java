@@ -18,7 +18,12 @@ public record RowCodec(Codec codec) implements ValueCodec {
     }
 
     @Override
-    public String versionOf(Object answer) {
-        return AnswerVersion.of(answer, codec.encode(answer), codec);
+    public String versionOf(Object answer, Object query) {
+        return AnswerVersion.of(answer, codec.encodeReply(answer, query), codec);
+    }
+
+    @Override
+    public byte[] encodeAnswer(Object answer, Object query) {
+        return Row.valueOf(codec.encodeReply(answer, query));
     }
 }
