@@ -1,5 +1,9 @@
 package io.murmuration.http;
 
+import io.murmuration.security.TokensFile;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -89,5 +93,12 @@ record Access(
         if (!rule.test(caller, request)) {
             throw new Refusal(Problem.Code.FORBIDDEN, "This caller may not make this request.");
         }
+    }
+
+    Access withTokensFile(Path file) {
+        TokensFile tokens = new TokensFile(
+                file,
+                new TokensFile.Rules("murmuration.http.tokens-file", List.of(), 1 << 20, Duration.ofSeconds(1), true));
+        return withTokens(token -> tokens.find(token).map(TokensFile.Holder::name));
     }
 }

@@ -297,9 +297,7 @@ public final class HttpApi {
             HttpSettings settings =
                     HttpSettings.from(system.classicSystem().settings().config(), overrides);
             catalog.verify();
-            Access complete = settings.tokensFile()
-                    .map(file -> access.withTokens(new TokensFile(file)::callerOf))
-                    .orElse(access);
+            Access complete = settings.tokensFile().map(access::withTokensFile).orElse(access);
             definition = new Definition(system.classicSystem(), client, catalog, complete, settings);
         }
         return definition;

@@ -21,11 +21,15 @@ final class HttpArchitectureTest {
             .importUrl(HttpApi.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
-    void sharesOnlySealedTypesAndTheMemoryBudgetWithTheFrameworksInternals() {
+    void usesOnlyTheInternalsThatTheFrameworkSharesWithIt() {
         classes()
                 .should()
                 .onlyDependOnClassesThat(resideOutsideOfPackage("io.murmuration..")
-                        .or(resideInAnyPackage("io.murmuration", "io.murmuration.machine", "io.murmuration.http.."))
+                        .or(resideInAnyPackage(
+                                "io.murmuration",
+                                "io.murmuration.machine",
+                                "io.murmuration.security",
+                                "io.murmuration.http.."))
                         .or(belongToAnyOf(SealedTypes.class, GroupHost.class, HttpMemory.class)))
                 .check(CLASSES);
     }

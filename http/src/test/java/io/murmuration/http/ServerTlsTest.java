@@ -17,12 +17,15 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.Optional;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** HTTPS from PEM files. */
 @Tag("slow")
@@ -66,7 +69,28 @@ final class ServerTlsTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(api(new Spy(TestNode.COUNTERS))::bind)
-                .withMessageContaining("is not the key of the first certificate");
+                .withMessageContaining("does not match the first certificate");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RSA, SHA256withRSA", "EC, SHA256withECDSA"})
+    void takesTheKeyFormatsOfTheManagementPort(String algorithm, String signature) throws Exception {
+        issue(algorithm, signature);
+        Path key = folder.resolve("key");
+        byte[] pkcs8 = Base64.getMimeDecoder().decode(Files.readString(key).replaceAll("-----[A-Z ]+-----", ""));
+        byte[] bare = PrivateKeyInfo.getInstance(pkcs8).getPrivateKey().getOctets();
+        Files.writeString(
+                key,
+                "-----BEGIN %1$s PRIVATE KEY-----\n%2$s\n-----END %1$s PRIVATE KEY-----\n"
+                        .formatted(algorithm, Base64.getMimeEncoder().encodeToString(bare)));
+
+        try (HttpServer server = api(new Spy(TestNode.COUNTERS)).bind();
+                Wire wire = connect(server)) {
+            assertThat(wire.send("GET", "/reached?name=tls&goal=0", "")
+                            .receive()
+                            .status())
+                    .isEqualTo(200);
+        }
     }
 
     private HttpApi api(Spy spy) {

@@ -4,9 +4,11 @@ import com.typesafe.config.Config;
 import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.security.TokensFile;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -42,6 +44,9 @@ import org.slf4j.LoggerFactory;
  * @since 0.2.0
  */
 public final class AdminAccess {
+    static final TokensFile.Rules FILE_RULES = new TokensFile.Rules(
+            "murmuration.admin.tokens-file", List.of("admin", "read-only"), 64 * 1024, Duration.ZERO, false);
+
     private static final Logger LOG = LoggerFactory.getLogger(AdminAccess.class);
     private static final String KEY = "murmuration.admin.token";
     private static final String VARIABLE = "MURMURATION_ADMIN_TOKEN";
@@ -88,8 +93,9 @@ public final class AdminAccess {
                     + " is not a valid bearer token. Use only letters, digits and -._~+/, with = only at the end, for"
                     + " example the output of: openssl rand -hex 32");
         }
-        String file = config.hasPath(TokensFile.KEY) ? config.getString(TokensFile.KEY) : "";
-        Optional<TokensFile> tokens = file.isBlank() ? Optional.empty() : Optional.of(new TokensFile(Path.of(file)));
+        String file = config.hasPath(FILE_RULES.key()) ? config.getString(FILE_RULES.key()) : "";
+        Optional<TokensFile> tokens =
+                file.isBlank() ? Optional.empty() : Optional.of(new TokensFile(Path.of(file), FILE_RULES));
         return new AdminAccess(token, tokens, TlsSettings.from(config).isPresent());
     }
 
@@ -213,7 +219,9 @@ public final class AdminAccess {
     private Optional<Caller> holder(String presented) {
         return !token.isEmpty() && TokensFile.matches(presented, token)
                 ? Optional.of(new Caller("admin-token", true))
-                : tokens.flatMap(file -> file.find(presented));
+                : tokens.flatMap(file -> file.find(presented))
+                        .map(found ->
+                                new Caller("token:" + found.name(), found.role().equals("admin")));
     }
 
     private boolean hasTokens() {
@@ -246,7 +254,7 @@ public final class AdminAccess {
         if (!hasTokens() && !tls) {
             return error(
                     StatusCodes.FORBIDDEN,
-                    "Admin operations are off on this node. Restart it with " + VARIABLE + " or " + TokensFile.KEY
+                    "Admin operations are off on this node. Restart it with " + VARIABLE + " or " + FILE_RULES.key()
                             + " set, or with TLS (murmuration.tls).");
         }
         String problem;
@@ -254,7 +262,7 @@ public final class AdminAccess {
             problem = "This request needs a client certificate from the cluster's CA; this node has no admin token.";
         } else if (tokens.isPresent()) {
             problem = (tokenPresented ? "The token is wrong. " : "") + "This request needs "
-                    + (tls ? "a client certificate or " : "") + "a token from this node's " + TokensFile.KEY
+                    + (tls ? "a client certificate or " : "") + "a token from this node's " + FILE_RULES.key()
                     + ", sent as Authorization: Bearer TOKEN.";
         } else if (tokenPresented) {
             problem = "The admin token is wrong. Use the value of " + VARIABLE + " that this node was started with.";

@@ -3,6 +3,7 @@ package io.murmuration.bootstrap.tls;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.persistence.pekko.PekkoAssumption;
+import io.murmuration.security.PemFiles;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.murmuration.bootstrap.tls;
 
 import com.typesafe.config.Config;
+import io.murmuration.security.PemFiles;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;

@@ -1,5 +1,7 @@
 package io.murmuration.bootstrap.tls;
 
+import io.murmuration.security.KeyPairs;
+import io.murmuration.security.PemFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -7,7 +9,6 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -19,8 +20,6 @@ import javax.net.ssl.X509TrustManager;
  * @since 0.2.0
  */
 public final class SslContexts {
-    /** The key stores exist only in memory, but the JDK requires a password. */
-    private static final char[] PASSWORD = "in-memory".toCharArray();
 
     private SslContexts() {}
 
@@ -50,12 +49,7 @@ public final class SslContexts {
 
     static SSLContext of(Credentials credentials) {
         try {
-            KeyStore store = emptyStore();
-            store.setKeyEntry(
-                    "key", credentials.key(), PASSWORD, credentials.chain().toArray(X509Certificate[]::new));
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(store, PASSWORD);
-            return context(keys.getKeyManagers(), credentials.authorities());
+            return context(KeyPairs.managers(credentials.chain(), credentials.key()), credentials.authorities());
         } catch (GeneralSecurityException | IOException failure) {
             throw unusable(failure);
         }

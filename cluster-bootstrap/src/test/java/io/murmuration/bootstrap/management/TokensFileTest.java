@@ -3,6 +3,7 @@ package io.murmuration.bootstrap.management;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.murmuration.security.TokensFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,14 +23,14 @@ final class TokensFileTest {
     @Test
     void aMistakeInTheFileNeverKeepsARevokedToken() throws IOException {
         Path file = write("\uFEFF# comment\r\n\r\n alice\tadmin  " + FIRST + "\r\nbob read-only " + SECOND);
-        TokensFile tokens = new TokensFile(file);
-        assertThat(tokens.find(FIRST)).hasValue(new Caller("token:alice", true));
-        assertThat(tokens.find(SECOND)).hasValue(new Caller("token:bob", false));
+        TokensFile tokens = open(file);
+        assertThat(tokens.find(FIRST)).hasValue(new TokensFile.Holder("alice", "admin"));
+        assertThat(tokens.find(SECOND)).hasValue(new TokensFile.Holder("bob", "read-only"));
         assertThat(tokens.find(FIRST.substring(0, 17))).isEmpty();
 
         write("mistake\nbob admin " + SECOND);
         assertThat(tokens.find(FIRST)).isEmpty();
-        assertThat(tokens.find(SECOND)).hasValue(new Caller("token:bob", true));
+        assertThat(tokens.find(SECOND)).hasValue(new TokensFile.Holder("bob", "admin"));
 
         write("bob admin " + SECOND + "\ncarol read-only " + SECOND);
         assertThat(tokens.find(SECOND)).isEmpty();
@@ -43,7 +44,7 @@ final class TokensFileTest {
     @Test
     void aFileThatIsBeingWrittenAdmitsNoShortTokenAndRecovers() throws IOException {
         String line = "bob admin " + SECOND;
-        TokensFile tokens = new TokensFile(write(""));
+        TokensFile tokens = open(write(""));
 
         for (int length = 0; length < line.length(); length++) {
             write(line.substring(0, length));
@@ -67,7 +68,7 @@ final class TokensFileTest {
         Path file = write("alice admin " + FIRST + "\n" + line);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TokensFile(file))
+                .isThrownBy(() -> open(file))
                 .withMessageContainingAll(file.toString(), message)
                 .withMessageNotContaining("secret");
     }
@@ -76,18 +77,20 @@ final class TokensFileTest {
     void refusesAFileThatIsMissingTooLargeOrNotRegular() throws IOException {
         Path large = write("#".repeat(70_000));
 
+        assertThatIllegalArgumentException().isThrownBy(() -> open(large)).withMessageContaining("exceeds 65536 bytes");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TokensFile(large))
-                .withMessageContaining("exceeds 65536 bytes");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TokensFile(directory.resolve("missing")))
+                .isThrownBy(() -> open(directory.resolve("missing")))
                 .withMessageContaining("cannot be read");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TokensFile(directory))
+                .isThrownBy(() -> open(directory))
                 .withMessageContaining("not a regular file");
     }
 
     private Path write(String text) throws IOException {
         return Files.writeString(directory.resolve("tokens"), text);
+    }
+
+    private static TokensFile open(Path file) {
+        return new TokensFile(file, AdminAccess.FILE_RULES);
     }
 }

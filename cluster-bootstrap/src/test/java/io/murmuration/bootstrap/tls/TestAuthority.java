@@ -1,5 +1,6 @@
 package io.murmuration.bootstrap.tls;
 
+import io.murmuration.security.PemFiles;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -9,6 +9,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.Murmuration;
 import io.murmuration.bootstrap.tls.TestAuthority.Identity;
+import io.murmuration.security.PemFiles;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;

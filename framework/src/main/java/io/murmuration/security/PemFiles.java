@@ -1,4 +1,4 @@
-package io.murmuration.bootstrap.tls;
+package io.murmuration.security;
 
 import com.hierynomus.asn1.ASN1InputStream;
 import com.hierynomus.asn1.encodingrules.der.DERDecoder;
@@ -31,7 +31,7 @@ import org.apache.pekko.pki.pem.DERPrivateKeyLoader;
 import org.apache.pekko.pki.pem.PEMDecoder;
 
 /** Reads certificates and private keys from PEM files. Error messages name the file but never quote its content. */
-final class PemFiles {
+public final class PemFiles {
     private static final int FILE_BYTES_MAX = 1 << 20;
 
     /** Tools write text and other blocks around the wanted block, which Pekko's decoder does not accept. */
@@ -52,9 +52,10 @@ final class PemFiles {
      *
      * @param purpose the file's name in errors: "certificate" or "CA"
      */
-    static List<X509Certificate> certificates(String purpose, Path file) {
+    public static List<X509Certificate> certificates(String purpose, Path file) {
         List<X509Certificate> certificates = new ArrayList<>();
-        Matcher block = CERTIFICATE.matcher(text(purpose, file));
+        String text = text(purpose, file);
+        Matcher block = CERTIFICATE.matcher(text);
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
             while (block.find()) {
@@ -67,15 +68,28 @@ final class PemFiles {
                             + "). Replace it.",
                     corrupt);
         }
-        if (certificates.isEmpty()) {
+        if (certificates.isEmpty() && !certificates.addAll(inOtherFormats(text))) {
             throw new IllegalArgumentException("The TLS " + purpose + " file " + file + " contains no certificate."
                     + " It must be in PEM format, with a line -----BEGIN CERTIFICATE-----.");
         }
         return List.copyOf(certificates);
     }
 
+    /** The JDK also reads DER and PKCS#7. */
+    private static List<X509Certificate> inOtherFormats(String text) {
+        try {
+            return CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)))
+                    .stream()
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (CertificateException none) {
+            return List.of();
+        }
+    }
+
     /** Returns the first private key in a file. The certificate's public key supplies the algorithm and the curve. */
-    static PrivateKey privateKey(Path file, PublicKey certified) {
+    public static PrivateKey privateKey(Path file, PublicKey certified) {
         Matcher block = KEY.matcher(text("key", file));
         if (!block.find()) {
             throw new IllegalArgumentException("The TLS key file " + file + " contains no complete private key. It"
@@ -104,7 +118,7 @@ final class PemFiles {
     }
 
     /** Whether a file consists of one PEM block and nothing else. */
-    static boolean isSingleBlock(Path file) {
+    public static boolean isSingleBlock(Path file) {
         return SINGLE_BLOCK.matcher(text("PEM", file)).matches();
     }
 
