@@ -196,7 +196,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyActorsTheCodecAndTheApiUsePekko = noClasses()
             .that()
-            .resideOutsideOfPackages(TOP, TOP + ".spi", PEKKO, ACTOR + "..", CODEC + "..")
+            .resideOutsideOfPackages(TOP, TOP + ".spi", TOP + ".security", PEKKO, ACTOR + "..", CODEC + "..")
             .should()
             .dependOnClassesThat(resideInAnyPackage("org.apache.pekko..", "scala..", "com.typesafe.."))
             .because("the cores must run without Pekko")

@@ -51,7 +51,12 @@ record Values(Codec codec) {
     /** The digest of a command or a reply. */
     String digest(@Nullable Object value) {
         try {
-            return value == null ? "void" : Long.toHexString(codec.fingerprint(value, codec.encode(value)));
+            if (value == null) {
+                return "void";
+            }
+            // Of a copy, because a fold and its caller hold a list in different classes.
+            Encoded encoded = codec.encode(value);
+            return Long.toHexString(codec.fingerprint(codec.decode(encoded), encoded));
         } catch (Codec.CodecException e) {
             return "unencodable";
         }

@@ -211,6 +211,11 @@ public class GroupCodec implements Codec {
         }
     }
 
+    @Override
+    public boolean encodes(Class<?> type) {
+        return byClass.containsKey(type) || bound.stream().anyMatch(each -> each.isAssignableFrom(type));
+    }
+
     ValueForms valueForms() {
         return valueForms;
     }

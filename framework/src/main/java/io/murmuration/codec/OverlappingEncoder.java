@@ -15,9 +15,10 @@ import java.util.function.Supplier;
 record OverlappingEncoder(List<CborEncoder> candidates) implements ValueEncoder {
     @Override
     public ValueEncoder declaredAs(Supplier<JavaType> declared) {
-        JavaType type = declared.get();
+        // By name, because Jackson compares a type by identity where it refers to itself.
+        String type = declared.get().toCanonical();
         for (CborEncoder candidate : candidates) {
-            if (candidate.form().type().equals(type)) {
+            if (candidate.form().type().toCanonical().equals(type)) {
                 return candidate;
             }
         }

@@ -94,7 +94,7 @@ final class SampleComparison {
         return found;
     }
 
-    private static boolean hasEquals(Class<?> type) {
+    static boolean hasEquals(Class<?> type) {
         try {
             return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
         } catch (NoSuchMethodException e) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.codec.cbor.DataClass;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.WriteMode;
 import io.murmuration.core.model.Codec.CodecException;
@@ -46,6 +47,19 @@ final class TypeCheck {
             some.forEach((type, where) -> trySample(where, type, value -> throughCodec.apply(value, type)));
         }
         walk.families().forEach(this::tryFamily);
+        walk.classes().forEach(this::warnOfKotlinObject);
+    }
+
+    /** Decoding it as its one instance could change what the replay of an existing log gives. */
+    private void warnOfKotlinObject(Class<?> type) {
+        if (DataClass.singletonOf(type) != null
+                && !type.getName().equals("kotlin.Unit")
+                && !SampleComparison.hasEquals(type)) {
+            LOG.warn(
+                    "[{}] a decoded {} does not equal that Kotlin object. Declare it as a data object.",
+                    group,
+                    type.getName());
+        }
     }
 
     /**

@@ -1,9 +1,12 @@
 package io.murmuration.codec;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.actor.cbor.RoundTrip;
+import io.murmuration.codec.cbor.DataClass;
 import io.murmuration.codec.cbor.InstanceFields;
 import io.murmuration.codec.cbor.Migration;
 import io.murmuration.codec.cbor.ReachableClasses;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +32,7 @@ final class TypeParts {
 
     private final Aliases aliases;
     private final Set<Class<?>> types;
+    private final Set<Class<?>> dataClasses;
 
     /** What precedes the names of each type's parts. */
     private final Map<Class<?>, String> prefixes = new HashMap<>();
@@ -39,6 +44,8 @@ final class TypeParts {
     TypeParts(CborSerializer cbor, Set<Class<?>> types) {
         this.aliases = cbor.aliases();
         this.types = types;
+        this.dataClasses =
+                types.stream().filter(type -> isWrittenByFields(cbor, type)).collect(Collectors.toSet());
         types.forEach(type -> prefixes.put(type, aliases.stored(type)));
         for (Migration migration : cbor.migrations().all()) {
             Set<String> results = new HashSet<>();
@@ -62,7 +69,7 @@ final class TypeParts {
             if (hasJacksonAnnotations(type)) {
                 continue;
             }
-            if (type.isEnum() || type.isRecord()) {
+            if (type.isEnum() || type.isRecord() || dataClasses.contains(type)) {
                 Aliases.partsOf(type).forEach(part -> names.addAll(aliases.names(type, part)));
             } else if (SealedTypes.isFamily(type)) {
                 SealedTypes.members(type).forEach(member -> names.addAll(aliases.memberNames(member)));
@@ -73,6 +80,18 @@ final class TypeParts {
             names.forEach(part -> parts.add(name(type, part)));
         }
         return Set.copyOf(parts);
+    }
+
+    private static boolean isWrittenByFields(CborSerializer cbor, Class<?> type) {
+        try {
+            return DataClass.of(type) != null
+                    && !SealedTypes.isFamily(type)
+                    && !hasJacksonAnnotations(type)
+                    && cbor.plainMapper().getSerializerProviderInstance().findValueSerializer(type)
+                            instanceof BeanSerializerBase;
+        } catch (JsonMappingException unwritable) {
+            return false;
+        }
     }
 
     /** Annotations may rename parts or ignore unknown ones, so their Java names say nothing about the bytes. */
@@ -95,7 +114,9 @@ final class TypeParts {
             elements.forEach(element -> collect(element, into));
         } else if (value instanceof Object[] array) {
             collect(Arrays.asList(array), into);
-        } else if (value instanceof Enum || value instanceof Record) {
+        } else if (value instanceof Enum
+                || value instanceof Record
+                || (value != null && dataClasses.contains(value.getClass()))) {
             Class<?> type = SealedTypes.classOf(value);
             SealedTypes.familiesOf(type)
                     .forEach(family ->
@@ -104,7 +125,8 @@ final class TypeParts {
                 into.add(name(type, aliases.stored(type, constant.name())));
                 return;
             }
-            for (Field field : InstanceFields.of(type).readable()) {
+            DataClass data = DataClass.of(type);
+            for (Field field : data == null ? InstanceFields.of(type).readable() : data.fields()) {
                 Object component = InstanceFields.read(field, value);
                 if (!RoundTrip.isEmptyOptional(component)) {
                     into.add(name(type, aliases.stored(type, field.getName())));

@@ -292,8 +292,8 @@ public final class StateMachine<S> {
 
     private final class Spi implements MachineSpi<S>, PageQuery.Source {
         @Override
-        public @Nullable Object functionOf(Query<?> query) {
-            return answers.get(typeOf(query));
+        public @Nullable Object functionOf(Class<?> query) {
+            return answers.get(query);
         }
 
         @Override

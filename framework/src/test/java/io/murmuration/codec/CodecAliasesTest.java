@@ -3,6 +3,8 @@ package io.murmuration.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.murmuration.actor.StoredForms;
 import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.CborSerializer;
@@ -86,6 +88,8 @@ class CodecAliasesTest {
             "~New$Quit#member" = user
             "~New$Society" = "~Old$Club"
             "~New$Society#byMember" = plans
+            "~Renamed" = "~Former"
+            "~Renamed#member" = user
             """;
 
     private static final Old.Plan OLD_PAID = new Old.Paid(Map.of(Old.Tier.GOLD, 5L), EnumSet.allOf(Old.Tier.class));
@@ -231,5 +235,44 @@ class CodecAliasesTest {
         assertThatThrownBy(() -> Releases.codec(system, 0L, New.Change.class))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("cannot be started", Aliases.PATH, problem);
+    }
+
+    static final class Renamed implements Command<Long> {
+        final String member;
+
+        Renamed(String member) {
+            this.member = member;
+        }
+
+        Renamed(int number) {
+            this("m" + number);
+        }
+
+        @Override
+        public String toString() {
+            return member;
+        }
+    }
+
+    record Former(String user) implements Command<Long> {}
+
+    @Test
+    void aClassWithSeveralConstructorsEvolvesLikeARecord() {
+        Codec former = Releases.codec(plain, 0L, Former.class);
+        Codec renamed = Releases.codec(aliased, 0L, Renamed.class);
+        Encoded encoded = renamed.encode(new Renamed(7));
+
+        assertThat(encoded).isEqualTo(former.encode(new Former("m7")));
+        assertThat(((Renamed) renamed.decode(encoded)).member).isEqualTo("m7");
+        assertThat(renamed.partsOf(encoded)).isEqualTo(former.partsOf(encoded));
+    }
+
+    record AsText(
+            @JsonSerialize(using = ToStringSerializer.class) Renamed value) implements Command<Long> {}
+
+    @Test
+    void suchAClassIsStillReadFromTheTextThatASerializerWrites() {
+        assertThat(((AsText) Releases.codec(plain, 0L, AsText.class).copy(new AsText(new Renamed(7)))).value().member)
+                .isEqualTo("m7");
     }
 }

@@ -336,6 +336,17 @@ public final class ShardedGroup<S> {
         return route(query, "has no key function. Add one with routing(...), or use queryAll, in the service");
     }
 
+    /**
+     * Tells whether requests of a class have a key that selects their shard.
+     *
+     * @param type the class of a command or query
+     * @return false if {@code shardOf} would refuse all of them
+     * @since 0.4.0
+     */
+    public boolean routes(Class<?> type) {
+        return keys.containsKey(type);
+    }
+
     private int route(Object request, String unknown) {
         Class<?> type = request instanceof Enum<?> constant ? constant.getDeclaringClass() : request.getClass();
         Function<Object, String> function = keys.get(type);

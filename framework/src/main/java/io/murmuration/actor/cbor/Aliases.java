@@ -2,8 +2,10 @@ package io.murmuration.actor.cbor;
 
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
+import io.murmuration.codec.cbor.DataClass;
 import io.murmuration.codec.cbor.ReleasedRecords;
 import io.murmuration.codec.cbor.SealedTypes;
+import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -178,12 +180,16 @@ public final class Aliases {
         return Stream.concat(names.stream(), Stream.of(last)).distinct().toList();
     }
 
-    /** The names of a record's components or an enum's constants. */
+    /** The names of the components of a record or data class, or of an enum's constants. */
     public static List<String> partsOf(Class<?> type) {
         if (type.isEnum()) {
             return Stream.of(type.getEnumConstants())
                     .map(constant -> ((Enum<?>) constant).name())
                     .toList();
+        }
+        DataClass data = DataClass.of(type);
+        if (data != null) {
+            return data.fields().stream().map(Field::getName).toList();
         }
         return type.isRecord()
                 ? ReleasedRecords.componentsOf(type).stream()

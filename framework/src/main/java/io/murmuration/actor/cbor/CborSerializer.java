@@ -6,6 +6,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.murmuration.codec.cbor.AliasModule;
+import io.murmuration.codec.cbor.DataClassModule;
 import io.murmuration.codec.cbor.MigrationModule;
 import io.murmuration.codec.cbor.ReleasedRecords;
 import io.murmuration.codec.cbor.SealedTypes;
@@ -80,6 +81,7 @@ public class CborSerializer extends SerializerWithStringManifest {
                 .create(NAME, Optional.of(new CBORFactory()))
                 .registerModule(new SealedTypesModule(aliases))
                 .registerModule(new AliasModule(aliases))
+                .registerModule(new DataClassModule())
                 .registerModule(ReleasedRecords.module());
         this.mapper = plain.copy().registerModule(new TaggedEncodingModule(plain));
         // The module that is registered last wraps a serializer first, and sorting must be outermost.

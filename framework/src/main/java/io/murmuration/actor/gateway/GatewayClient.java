@@ -6,6 +6,7 @@ import io.murmuration.Versioned;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link GroupClient} on top of a {@link Gateway}. Thread-safe. */
-public sealed class GatewayClient implements GroupClient permits GatewayRemoteClient, GatewayReplica {
+public sealed class GatewayClient implements GroupClient, ClientDetails permits GatewayRemoteClient, GatewayReplica {
     final String group;
     final RequestSubmitter submitter;
     final GroupSettings settings;
@@ -153,5 +154,12 @@ public sealed class GatewayClient implements GroupClient permits GatewayRemoteCl
     <T> CompletableFuture<T> submitWait(
             Query<?> query, @Nullable Predicate<Object> condition, @Nullable String version, Duration timeout) {
         return submitter.await(query, condition, version, timeout);
+    }
+
+    @Override
+    public @Nullable String whyUnreachable(Class<?> request) {
+        return submitter.encodes(request)
+                ? null
+                : "It is not among the types that this client was created with. Add it to them.";
     }
 }

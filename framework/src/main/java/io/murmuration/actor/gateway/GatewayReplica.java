@@ -26,6 +26,7 @@ import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.rows.RowPage;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Changed;
+import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.spi.Ancestry;
@@ -86,6 +87,11 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         this.pages = new PendingPages(machine, codec);
         this.streams = new WatchStreams<>(group, gateway::tell, settings.watchBytesMax());
         handle.stopped().thenAccept(streams::stop);
+    }
+
+    @Override
+    public MachineOptions options() {
+        return machine.options();
     }
 
     @Override

@@ -431,4 +431,9 @@ public final class RequestSubmitter {
         Class<?> outer = type.getEnclosingClass();
         return outer == null ? type.getSimpleName() : name(outer) + "." + type.getSimpleName();
     }
+
+    /** False if every request of this class is certain to be refused. */
+    boolean encodes(Class<?> request) {
+        return codec.encodes(request);
+    }
 }

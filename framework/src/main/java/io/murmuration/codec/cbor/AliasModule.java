@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
@@ -116,7 +117,9 @@ public final class AliasModule extends Module {
         private List<String> namesOf(Annotated annotated) {
             if (!(annotated instanceof AnnotatedMember member)
                     || member.getDeclaringClass() == null
-                    || !member.getDeclaringClass().isRecord()) {
+                    || !(member.getDeclaringClass().isRecord()
+                            || (DataClass.of(member.getDeclaringClass()) != null
+                                    && !(member instanceof AnnotatedMethod)))) {
                 return List.of();
             }
             String part = member instanceof AnnotatedParameter parameter ? componentOf(parameter) : member.getName();
@@ -125,6 +128,12 @@ public final class AliasModule extends Module {
         }
 
         private static String componentOf(AnnotatedParameter parameter) {
+            DataClass data = DataClass.of(parameter.getDeclaringClass());
+            if (data != null) {
+                return data.constructor().equals(parameter.getMember())
+                        ? data.fields().get(parameter.getIndex()).getName()
+                        : "";
+            }
             RecordComponent[] components = parameter.getDeclaringClass().getRecordComponents();
             boolean canonical = parameter.getMember() instanceof Constructor<?> constructor
                     && Arrays.equals(

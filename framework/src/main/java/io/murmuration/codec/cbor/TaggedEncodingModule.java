@@ -77,9 +77,12 @@ public final class TaggedEncodingModule extends Module {
             if (context.getFactory().createKeyDeserializer(context, key) == null) {
                 return false;
             }
-            // A record's single-string constructor cannot parse the output of its generated toString, which is final.
-            return !(key.isRecordType()
-                    && Modifier.isFinal(key.getRawClass().getMethod("toString").getModifiers())
+            // A single-string constructor cannot parse the output of a generated toString, which in a record is final.
+            DataClass data = DataClass.of(key.getRawClass());
+            boolean generated = key.isRecordType()
+                    ? Modifier.isFinal(key.getRawClass().getMethod("toString").getModifiers())
+                    : data != null && data.hasGeneratedText();
+            return !(generated
                     && mapper.getSerializerProviderInstance().findKeySerializer(key, null)
                             instanceof StdKeySerializers.Default);
         } catch (JsonMappingException | NoSuchMethodException | IllegalArgumentException e) {

@@ -42,6 +42,17 @@ public interface Codec {
     }
 
     /**
+     * Tells whether a class is among the commands and queries of this codec.
+     *
+     * @param request the class of a command or query
+     * @return false if no value of it can be encoded
+     * @since 0.4.0
+     */
+    default boolean encodes(Class<?> request) {
+        return true;
+    }
+
+    /**
      * Encodes a reply as the type that its request declares.
      *
      * @param reply the reply

@@ -24,15 +24,21 @@ public record PageQuery<S, E, Q, R>(Function<? super Q, KeyRange> range, BiFunct
     public interface Source {
         /** The function that answers a query, or null. */
         @Nullable
-        Object functionOf(Query<?> query);
+        Object functionOf(Class<?> query);
     }
 
     /** The parts of a query's function, or null if the query reads no page. */
     @SuppressWarnings("unchecked") // the builder has checked the types
     public static <R> @Nullable PageQuery<?, Object, Query<R>, R> of(StateMachine<?> machine, Query<R> query) {
-        return ((Source) machine.spi()).functionOf(query) instanceof PageQuery<?, ?, ?, ?> parts
+        Class<?> type = query instanceof Enum<?> constant ? constant.getDeclaringClass() : query.getClass();
+        return ((Source) machine.spi()).functionOf(type) instanceof PageQuery<?, ?, ?, ?> parts
                 ? (PageQuery<?, Object, Query<R>, R>) parts
                 : null;
+    }
+
+    /** Whether the queries of this class read a page. */
+    public static boolean readsPage(StateMachine<?> machine, Class<?> query) {
+        return ((Source) machine.spi()).functionOf(query) instanceof PageQuery<?, ?, ?, ?>;
     }
 
     /** Whether a page with this many entities must end before one that would bring it to this size. */

@@ -6,8 +6,11 @@ import io.murmuration.GroupClient;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Versioned;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.machine.internal.CombinedKeys;
+import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.sharding.ShardAdmin;
 import io.murmuration.sharding.ShardReplies;
@@ -38,7 +41,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /** A sharded service on one node. It sends each request to the {@link GroupSlot} of its key's shard. Thread-safe. */
-public final class RoutedService implements ShardedService {
+public final class RoutedService implements ShardedService, ClientDetails {
     private final ShardedGroup<?> definition;
     private final Duration askTimeout;
     private final GroupHost groupHost;
@@ -113,6 +116,18 @@ public final class RoutedService implements ShardedService {
     @Override
     public String group() {
         return definition.name();
+    }
+
+    @Override
+    public MachineOptions options() {
+        return definition.machine().options();
+    }
+
+    @Override
+    public @Nullable String whyUnreachable(Class<?> request) {
+        return definition.routes(request) || PageQuery.readsPage(definition.machine(), request)
+                ? null
+                : "It has no key that selects a shard. Add one with ShardedGroup.routing.";
     }
 
     @Override
