@@ -93,6 +93,16 @@
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <japicmp.version>0.27.0</japicmp.version>
     <!-- The starter is compiled against the first, and tested with both. -->
+    <jakarta-servlet.version>6.0.0</jakarta-servlet.version>
+    <mockito.version>5.17.0</mockito.version>
+    <jakarta-validation.version>3.0.2</jakarta-validation.version>
+    <hibernate-validator.version>8.0.6.Final</hibernate-validator.version>
+    <!-- For the projects that the compatibility tests build. -->
+    <kotlin.version>2.2.21</kotlin.version>
+    <lombok.version>1.18.48</lombok.version>
+    <openapi-generator.version>7.27.0</openapi-generator.version>
+    <spring-ai.version>1.1.2</spring-ai.version>
+    <spring-ai-2.version>2.0.2</spring-ai-2.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <!-- The version of spring-boot.version. -->
@@ -454,7 +464,7 @@
               <!-- From the root, these patterns match all modules. -->
               <includes>
                 <include>**/src/main/java/**/*.java</include>
-                <include>**/src/test/java/**/*.java</include>
+                <include>**/src/test/**/*.java</include>
               </includes>
               <excludes>
                 <exclude>**/target/**</exclude>
@@ -545,7 +555,7 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <!-- The internal packages. -->
-            <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.codec:io.murmuration.codec.*:io.murmuration.core.*:io.murmuration.machine.internal:io.murmuration.pekko:io.murmuration.persistence.*:io.murmuration.tool.*:io.murmuration.spring.settings:io.murmuration.sharding.*:io.murmuration.testkit.sim.*</excludePackageNames>
+            <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.codec:io.murmuration.codec.*:io.murmuration.core.*:io.murmuration.machine.internal:io.murmuration.pekko:io.murmuration.security:io.murmuration.persistence.*:io.murmuration.tool.*:io.murmuration.spring.settings:io.murmuration.sharding.*:io.murmuration.testkit.sim.*</excludePackageNames>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks>

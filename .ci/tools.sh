@@ -31,17 +31,28 @@ install_packages() {
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "$@" >/dev/null
 }
 
-# Unpacks prometheus and promtool. Installing the package would also start a Prometheus service.
-unpack_prometheus() {
-    echo "ci: unpacking prometheus"
-    local package
+# Unpacks a folder of the packages whose names match a pattern. Installing a server's package would also start it.
+unpack() {
+    local directory=$1 pattern=$2 folder=$3 package
+    echo "ci: unpacking $pattern"
     "${as_root[@]}" apt-get update -qq
-    rm -rf "$1" && mkdir -p "$1"
-    # Since Debian 13, promtool is a package of its own.
-    (cd "$1" && apt-cache search --names-only '^(prometheus|promtool)$' | cut -d' ' -f1 | xargs apt-get download -qq)
-    for package in "$1"/*.deb; do
-        dpkg-deb --fsys-tarfile "$package" | tar -x -C "$1" ./usr/bin
+    rm -rf "$directory" && mkdir -p "$directory"
+    (cd "$directory" && apt-cache pkgnames | grep -xE "$pattern" | xargs apt-get download -qq)
+    for package in "$directory"/*.deb; do
+        dpkg-deb --fsys-tarfile "$package" | tar -x -C "$directory" "$folder"
     done
+}
+
+# Installs packages from conda-forge into a directory.
+conda_install() {
+    if ! has micromamba; then
+        echo "ci: the tests need ${*:2}. Put them on the PATH, or install micromamba, with which this script gets" \
+            "them from conda-forge." >&2
+        exit 1
+    fi
+    echo "ci: installing ${*:2}"
+    rm -rf "$1"
+    micromamba create -y -q -p "$1" --override-channels -c conda-forge "${@:2}"
 }
 
 has() {
@@ -68,10 +79,33 @@ install_test_tools() {
     local prometheus=$PWD/target/prometheus
     PATH=$PATH:$prometheus/usr/bin
     has dnsmasq || [[ -x /usr/sbin/dnsmasq ]] || install_packages dnsmasq-base
-    has prometheus promtool || unpack_prometheus "$prometheus"
+    # Since Debian 13, promtool is a package of its own.
+    has prometheus promtool || unpack "$prometheus" 'prometheus|promtool' ./usr/bin
     has chromium chromedriver || install_packages chromium chromium-driver fonts-dejavu-core
+    has nginx || [[ -x "$PWD/target/nginx/usr/sbin/nginx" ]] || unpack "$PWD/target/nginx" nginx ./usr/sbin
+    PATH=$PATH:$PWD/target/nginx/usr/sbin
+    install_python
     # The compatibility tests compile the releases from the history.
     [[ "$(git rev-parse --is-shallow-repository)" == false ]] || git fetch --quiet --unshallow
+}
+
+# The generated Python client needs a newer pydantic than Debian has. Points PYTHON at an interpreter with it.
+install_python() {
+    local prefix=$PWD/target/python check='import dateutil, urllib3; from pydantic import ConfigDict
+assert "validate_by_name" in ConfigDict.__annotations__'
+    for PYTHON in "${PYTHON:-python3}" "$prefix/bin/python"; do
+        export PYTHON
+        ! "$PYTHON" -c "$check" 2>/dev/null || return 0
+    done
+    conda_install "$prefix" python=3.12 'pydantic>=2.11' urllib3 python-dateutil
+}
+
+# For the generated Go client, which needs Go 1.23 or newer.
+install_go() {
+    PATH=$PATH:$PWD/target/go/bin
+    has go || conda_install "$PWD/target/go" go-nocgo
+    [[ -d /usr/share/gocode/src/gopkg.in/validator.v2 ]] || install_packages golang-gopkg-validator.v2-dev
+    export GOPATH=${GOPATH:+$GOPATH:}/usr/share/gocode
 }
 
 install_postgres() {
@@ -89,15 +123,7 @@ install_kubernetes() {
     has openssl || install_packages openssl
     PATH=$prefix/path:$PATH
     ! has "${programs[@]}" || return 0
-    if ! has micromamba; then
-        echo "ci: the slow stage needs ${programs[*]}. Put them on the PATH, or install micromamba, with which this" \
-            "script gets them from conda-forge." >&2
-        exit 1
-    fi
-    echo "ci: installing ${programs[*]}"
-    rm -rf "$prefix"
-    micromamba create -y -q -p "$prefix" --override-channels -c conda-forge \
-        'kubernetes-server=1.34' 'kubernetes-client=1.34' etcd
+    conda_install "$prefix" 'kubernetes-server=1.34' 'kubernetes-client=1.34' etcd
     mkdir "$prefix/path"
     for program in "${programs[@]}"; do
         ln -s "../bin/$program" "$prefix/path/"

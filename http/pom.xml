@@ -33,6 +33,12 @@
       <artifactId>classmate</artifactId>
       <version>${classmate.version}</version>
     </dependency>
+    <dependency>
+      <groupId>jakarta.validation</groupId>
+      <artifactId>jakarta.validation-api</artifactId>
+      <version>${jakarta-validation.version}</version>
+      <optional>true</optional>
+    </dependency>
     <!-- The page at /docs/. Its files are served from this jar. -->
     <dependency>
       <groupId>org.webjars</groupId>
@@ -54,6 +60,12 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.validator</groupId>
+      <artifactId>hibernate-validator</artifactId>
+      <version>${hibernate-validator.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Checks requests and responses against the generated schemas. -->

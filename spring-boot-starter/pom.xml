@@ -23,7 +23,13 @@
     <dependency>
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-http</artifactId>
-      <optional>true</optional>
+      <exclusions>
+        <!-- Spring would serve it. An application with an HttpApi gets it by depending on that module itself. -->
+        <exclusion>
+          <groupId>org.webjars</groupId>
+          <artifactId>swagger-ui</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- The oldest supported version. The application's dependency management replaces it. -->
     <dependency>
@@ -64,11 +70,29 @@
       <scope>provided</scope>
       <optional>true</optional>
     </dependency>
-    <!-- To compile the guide's sample. SpringBootIT runs it. -->
+    <!-- For the problems of controllers. -->
     <dependency>
       <groupId>org.springframework</groupId>
-      <artifactId>spring-web</artifactId>
+      <artifactId>spring-webmvc</artifactId>
       <version>${spring-framework.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webflux</artifactId>
+      <version>${spring-framework.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <version>${jakarta-servlet.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.mockito</groupId>
+      <artifactId>mockito-core</artifactId>
+      <version>${mockito.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -49,8 +49,8 @@ jobs:
         with:
           distribution: temurin
           java-version: '25'
-      # .ci/run installs the Kubernetes servers with it.
-      - if: matrix.arguments == '--all'
+      # .ci/run installs Python, Go and the Kubernetes servers with it.
+      - if: matrix.arguments == '--all' || startsWith(matrix.arguments, 'extended')
         uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

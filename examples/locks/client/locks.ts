@@ -53,7 +53,8 @@ export class Locks {
   }
 
   private async change(path: "/renew" | "/release", lock: string, token: bigint): Promise<boolean> {
-    const request = { params: { header: newKey() }, body: { lock, token: token.toString() } };
+    // A token is a log index, so it stays far below 2^53.
+    const request = { params: { header: newKey() }, body: { lock, token: Number(token) } };
     const { error } = await this.retry((node, signal) => node.POST(path, { ...request, signal }));
     if (error !== undefined && !("rejection" in error)) throw new Error(error.detail);
     return error === undefined;

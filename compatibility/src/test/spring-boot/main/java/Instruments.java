@@ -25,8 +25,9 @@ record Instruments(Replica<Counter> replica) implements SpanProcessor {
 
     @Override
     public void onEnd(ReadableSpan span) {
-        System.out.println("span " + span.getName() + " " + span.getSpanContext().getSpanId() + " of "
-                + span.getParentSpanContext().getSpanId());
+        System.out.println(
+                "span " + span.getName() + " " + span.getSpanContext().getSpanId() + " of "
+                        + span.getParentSpanContext().getSpanId());
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 class WebTest {
     @Test
     void readsANewCounter(@Value("${local.server.port}") int port) throws IOException {
-        assertThat(URI.create("http://127.0.0.1:" + port + "/value").toURL().openStream()).hasContent("0");
+        assertThat(URI.create("http://127.0.0.1:" + port + "/value").toURL().openStream())
+                .hasContent("0");
     }
 }

@@ -38,7 +38,10 @@ final class Calls {
 
     /** Also submits when the wait ends, because the request may be a retry whose reply the group has recorded. */
     static <C extends Command<?>, A> Call commandWhen(
-            Class<C> type, Function<? super C, ? extends Query<A>> query, Predicate<? super A> condition) {
+            Class<C> type,
+            Function<? super C, ? extends Query<A>> query,
+            Predicate<? super A> condition,
+            WorkerQueues workers) {
         Objects.requireNonNull(query, "query");
         Objects.requireNonNull(condition, "condition");
         return (exchange, request) -> {
@@ -49,11 +52,8 @@ final class Calls {
             } catch (IllegalArgumentException refused) {
                 throw InvalidInput.refusedBy(refused);
             }
-            CompletionStage<Answer> now = CompletableFuture.completedFuture(Answer.of(null));
-            CompletionStage<Answer> waited = exchange.waits()
-                    ? orAtTimeout(exchange.await(awaited, condition).thenApply(Answer::of), () -> now)
-                    : now;
-            return waited.thenCompose(ready -> command().run(exchange, command));
+            Supplier<CompletionStage<Answer>> submit = () -> command().run(exchange, command);
+            return exchange.waits() ? workers.run(exchange, awaited, condition, submit) : submit.get();
         };
     }
 

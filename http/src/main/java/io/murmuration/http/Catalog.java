@@ -3,6 +3,8 @@ package io.murmuration.http;
 import com.fasterxml.classmate.ResolvedType;
 import io.murmuration.GroupClient;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.http.json.Components;
+import io.murmuration.http.json.Constraints;
 import io.murmuration.http.json.InvalidInput;
 import io.murmuration.http.json.RecordShape;
 import io.murmuration.http.json.Schemas;
@@ -11,6 +13,7 @@ import io.murmuration.http.json.Types;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,10 +24,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The operations of one API, and the shapes of their types. Thread-safe once it no longer changes. */
 final class Catalog {
+    private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
+
     private record Check<T>(Class<T> type, Consumer<? super T> check) {
         void run(Object request) {
             if (type.isInstance(request)) {
@@ -41,7 +50,7 @@ final class Catalog {
     /** {@code answered} is the command or query whose reply is the response. */
     void add(Operation.Kind kind, Class<?> type, Class<?> answered, Calls.Call call) {
         String simpleName = type.getSimpleName();
-        if (!type.isRecord()) {
+        if (!Components.exist(type) || SealedTypes.isFamily(type)) {
             List<String> members = SealedTypes.isFamily(type)
                     ? SealedTypes.members(type).stream()
                             .map(Class::getSimpleName)
@@ -49,13 +58,18 @@ final class Catalog {
                     : List.of();
             throw new IllegalArgumentException("The HTTP API cannot expose " + simpleName + ", which is not a record. "
                     + (members.isEmpty()
-                            ? "Declare it as one."
+                            ? Components.REMEDY
                             : "Name each of " + members + " that callers may send, so that the others stay private."));
         }
         if (operations.containsKey(type)) {
             throw new IllegalArgumentException("The HTTP API already exposes " + simpleName + ". Name it once.");
         }
         RecordShape request = (RecordShape) requests.of(Types.of(type), simpleName);
+        if (!kind.isCommand()
+                && request.components().stream().anyMatch(each -> each.name().equals(Endpoint.WAIT))) {
+            throw new IllegalArgumentException("The HTTP API cannot expose " + simpleName
+                    + ", because the parameter \"wait\" has another meaning. Rename that property.");
+        }
         boolean ofCommand = kind == Operation.Kind.COMMAND || kind == Operation.Kind.COMMAND_WHEN;
         Operation.Output reply = Types.argument(answered, ofCommand ? Command.class : Query.class)
                 .filter(found -> !found.isInstanceOf(Void.class) && !found.isInstanceOf(Done.class))
@@ -64,7 +78,8 @@ final class Catalog {
         Operation.Output rejection = Types.argument(type, Rejects.class)
                 .map(found -> output(found, "the rejection of " + simpleName))
                 .orElse(null);
-        operations.put(type, new Operation(kebabCase(simpleName), kind, type, request, reply, rejection, call));
+        operations.put(
+                type, new Operation(kebabCase(simpleName), kind, type, answered, request, reply, rejection, call));
     }
 
     private Operation.Output output(ResolvedType type, String place) {
@@ -98,6 +113,11 @@ final class Catalog {
         }
     }
 
+    /** Enforces the constraints of Bean Validation on all requests from now on. */
+    void validate(String group, @Nullable Function<Class<?>, Object> factory) {
+        Constraints.attach(requests, factory, warning -> LOG.warn("[{}] {}", group, warning));
+    }
+
     Collection<Operation> operations() {
         return operations.values();
     }
@@ -122,15 +142,21 @@ final class Catalog {
         }
     }
 
-    /** Refuses an operation that would fail for every caller. */
+    /**
+     * Reports the operations that would fail for every caller. Only a missing function of the exposed type stops the
+     * start.
+     */
     void verifySupported(GroupClient client) {
         for (Operation operation : operations.values()) {
-            if (!client.supports(operation.type())) {
-                String name = operation.type().getSimpleName();
-                throw new IllegalArgumentException("The HTTP API exposes " + name + ", but the state machine of "
-                        + client.group() + " has no function for it. Add "
-                        + (operation.kind().isCommand() ? ".on(" : ".answering(") + name
-                        + ".class, ...), or do not expose it.");
+            String why = operation.whyUnserved(client);
+            if (why != null && !client.supports(operation.type())) {
+                throw new IllegalArgumentException("The HTTP API cannot serve /" + operation.name() + ". " + why);
+            } else if (why != null) {
+                LOG.warn(
+                        "[{}] the HTTP API cannot serve /{}, and its document omits it. {}",
+                        client.group(),
+                        operation.name(),
+                        why);
             }
         }
     }
@@ -153,7 +179,7 @@ final class Catalog {
     /** A fold could run a command that it finds inside another, and the document would describe it. */
     private void verifyNotPrivate(Class<?> type, String place) {
         boolean request = Command.class.isAssignableFrom(type) || Query.class.isAssignableFrom(type);
-        if (request && !type.isInterface() && !operations.containsKey(type)) {
+        if (request && !Modifier.isAbstract(type.getModifiers()) && !operations.containsKey(type)) {
             throw new IllegalArgumentException("The HTTP API would expose " + type.getSimpleName() + " through " + place
                     + ", although it is not named. Name it too, or declare a type there that excludes it.");
         }

@@ -4,21 +4,26 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the OpenAPI document, and Swagger UI from its webjar. The page loads nothing from elsewhere. Thread-safe. */
 final class DocsPage {
     static final String NAME = "docs";
 
+    private static final int URLS_MAX = 16;
     private static final String DOCUMENT = "/openapi.json";
     private static final String FOLDER = "/" + NAME + "/";
     private static final String OWN = "murmuration/http/";
@@ -43,7 +48,9 @@ final class DocsPage {
     private final Definition api;
     private final Executor blocking;
 
-    /** At most the document and the four files. */
+    private final Map<@Nullable String, HttpResponse> documents = new HashMap<>();
+
+    /** At most the four files. */
     private final Map<String, CompletableFuture<HttpResponse>> responses = new ConcurrentHashMap<>();
 
     DocsPage(Definition api) {
@@ -55,7 +62,10 @@ final class DocsPage {
         return api.settings().docs() && (path.equals(DOCUMENT) || path.equals("/" + NAME) || FILES.containsKey(path));
     }
 
-    CompletionStage<HttpResponse> serve(String path) {
+    CompletionStage<HttpResponse> serve(HttpRequest request, String path) {
+        if (path.equals(DOCUMENT)) {
+            return CompletableFuture.supplyAsync(() -> document(BaseUrl.of(request, path)), blocking);
+        }
         if (path.equals("/" + NAME)) {
             // The page's URLs need the slash. The location is relative, because the route may have a prefix.
             return CompletableFuture.completedFuture(HttpResponse.create()
@@ -65,12 +75,16 @@ final class DocsPage {
         return responses.computeIfAbsent(path, absent -> CompletableFuture.supplyAsync(() -> load(path), blocking));
     }
 
+    /** Callers need no token, so they share a few responses. Any further URL gets only the relative server. */
+    private synchronized HttpResponse document(@Nullable String url) {
+        return documents.computeIfAbsent(
+                documents.size() < URLS_MAX || documents.containsKey(url) ? url : null,
+                chosen -> Endpoint.UNCACHED.withEntity(
+                        ContentTypes.APPLICATION_JSON, OpenApi.of(api, chosen).getBytes(StandardCharsets.UTF_8)));
+    }
+
     private HttpResponse load(String path) {
-        File file = FILES.get(path);
-        if (file == null) {
-            return Endpoint.UNCACHED.withEntity(
-                    ContentTypes.APPLICATION_JSON, OpenApi.of(api).getBytes(StandardCharsets.UTF_8));
-        }
+        File file = Objects.requireNonNull(FILES.get(path));
         Optional<String> folder = file.inWebjar() ? webjarFolder() : Optional.of(OWN);
         return folder.flatMap(found -> read(found + file.name()))
                 .map(bytes -> Endpoint.UNCACHED

@@ -139,7 +139,7 @@ final class Endpoint {
                 throw new Refusal(Problem.Code.NOT_FOUND, "This service has no such path." + hint);
             }
             requireMethod(isRead(request), "GET, HEAD");
-            return docs.serve(path);
+            return docs.serve(request, path);
         } catch (Refusal refusal) {
             return CompletableFuture.completedFuture(refusal.problem().toResponse());
         }
@@ -181,7 +181,7 @@ final class Endpoint {
             var unused = accepted.thenCompose(value -> operation
                             .call()
                             .run(exchange, value)
-                            .thenApplyAsync(answer -> success(operation, sharingKey(request, value), answer), encoder))
+                            .thenApplyAsync(answer -> success(operation, request, value, answer), encoder))
                     .exceptionallyAsync(
                             failure -> failures.toProblem(failure, operation, exchange.outcome())
                                     .toResponse(),
@@ -278,9 +278,9 @@ final class Endpoint {
         return request;
     }
 
-    private HttpResponse success(Operation operation, Object request, Calls.Answer answer) {
+    private HttpResponse success(Operation operation, HttpRequest request, Object value, Calls.Answer answer) {
         try {
-            return responses.success(operation, request, answer);
+            return responses.success(operation, sharingKey(request, value), answer, Headers.prefersUnquoted(request));
         } catch (IOException unwritable) {
             throw new CompletionException(unwritable);
         }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class EventStream {
     static final String LAST_ID = "Last-Event-ID";
 
-    /** Shorter than the idle timeouts of common proxies. */
-    private static final int KEEP_ALIVE_SECONDS = 15;
+    /** Shorter than the idle timeouts of common proxies, and than the 10 s of a generated Java client. */
+    private static final int KEEP_ALIVE_SECONDS = 7;
 
     /** Without this header, nginx holds events back until its buffer is full. */
     private static final HttpResponse UNBUFFERED =

@@ -45,6 +45,10 @@ final class Exchange {
         this.readTimeout = readTimeout;
     }
 
+    Duration timeout() {
+        return options.timeout();
+    }
+
     boolean waits() {
         return !options.timeout().isZero();
     }
@@ -103,7 +107,8 @@ final class Exchange {
                 : interruptible(() -> client.awaitChange(query, version, options.timeout()));
     }
 
-    private <T> CompletionStage<T> interruptible(Supplier<CompletableFuture<T>> start) {
+    /** Starts a wait that {@link #interrupt} cancels. */
+    <T> CompletionStage<T> interruptible(Supplier<CompletableFuture<T>> start) {
         synchronized (this) {
             if (interrupted) {
                 return CompletableFuture.failedFuture(new CancellationException());

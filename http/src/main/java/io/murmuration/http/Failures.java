@@ -13,6 +13,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,14 @@ final class Failures {
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final String SAME_KEY = " Retry with the same Idempotency-Key.";
     private static final String SEE_LOG = " The service's log has the cause.";
+
+    /** What a problem needs to know of the request's operation. */
+    interface Source {
+        /** Its path, without the first slash. */
+        String name();
+
+        Operation.@Nullable Output rejection();
+    }
 
     private final String group;
     private final AtomicLong lastWarningNanos = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
@@ -50,7 +59,7 @@ final class Failures {
     }
 
     /** {@code reached} is how far the request's command had come. */
-    Problem toProblem(Throwable thrown, Operation operation, Outcome reached) {
+    Problem toProblem(Throwable thrown, Source source, Outcome reached) {
         Throwable failure = cause(thrown);
         if (failure instanceof Refusal refusal) {
             return refusal.problem();
@@ -60,22 +69,22 @@ final class Failures {
         } else if (failure instanceof CancellationException) {
             return stopping(reached);
         } else if (failure instanceof NotAppliedException.Rejected rejected) {
-            return rejected(rejected, operation);
+            return rejected(rejected, source);
         } else if (failure instanceof NotAppliedException refused) {
             // After the command, this is about the query that it waits on.
-            return notApplied(refused, operation, reached == Outcome.APPLIED ? reached : Outcome.NOT_APPLIED);
+            return notApplied(refused, source, reached == Outcome.APPLIED ? reached : Outcome.NOT_APPLIED);
         } else if (failure instanceof OutcomeUnknownException.ReplyLost
                 || (failure instanceof IOException && reached == Outcome.APPLIED)) {
-            warn(operation, failure);
+            warn(source, failure);
             return replyLost();
         } else if (failure instanceof OutcomeUnknownException) {
             return unknown();
         }
-        warn(operation, failure);
+        warn(source, failure);
         return Problem.of(Code.FAILED, reached, "The request failed." + SEE_LOG);
     }
 
-    private Problem rejected(NotAppliedException.Rejected rejected, Operation operation) {
+    private Problem rejected(NotAppliedException.Rejected rejected, Source source) {
         if (rejected instanceof NotAppliedException.FoldThrew) {
             return Problem.of(Code.FAILED, Outcome.REJECTED, "The command failed and changed nothing." + SEE_LOG);
         } else if (rejected instanceof NotAppliedException.KeyReused) {
@@ -86,7 +95,7 @@ final class Failures {
                             + " did before you send this one with a new key.");
         }
         Problem problem = Problem.of(Code.REJECTED, Outcome.REJECTED, rejected.reason());
-        Operation.Output declared = operation.rejection();
+        Operation.Output declared = source.rejection();
         Optional<?> value = declared == null
                 ? Optional.empty()
                 : rejected.value(declared.type().getErasedType());
@@ -97,12 +106,12 @@ final class Failures {
             return problem.withRejection(
                     new String(StrictJson.write(declared.shape(), value.get()), StandardCharsets.UTF_8));
         } catch (IOException unwritable) {
-            warn(operation, unwritable);
+            warn(source, unwritable);
             return problem;
         }
     }
 
-    private Problem notApplied(NotAppliedException failure, Operation operation, Outcome outcome) {
+    private Problem notApplied(NotAppliedException failure, Source source, Outcome outcome) {
         // Their statuses ask for a corrected request, which must not follow an applied command.
         boolean wrongRequest =
                 failure instanceof NotAppliedException.TooLarge || failure instanceof NotAppliedException.Unsupported;
@@ -111,15 +120,15 @@ final class Failures {
             return retry(Code.OVERLOADED, outcome, "The service is overloaded.")
                     .withHeader(Problem.RETRY_AFTER, String.valueOf(seconds));
         } else if (failure instanceof NotAppliedException.QueryFailed || (wrongRequest && outcome == Outcome.APPLIED)) {
-            warn(operation, failure);
+            warn(source, failure);
             return Problem.of(Code.FAILED, outcome, "The query failed." + SEE_LOG);
         } else if (failure instanceof NotAppliedException.TooLarge) {
             return Problem.of(Code.TOO_LARGE, outcome, String.valueOf(failure.getMessage()));
         } else if (failure instanceof NotAppliedException.Unsupported) {
-            warn(operation, failure);
+            warn(source, failure);
             return Problem.of(Code.UNSUPPORTED, outcome, "The service cannot process this request." + SEE_LOG);
         } else if (failure instanceof NotAppliedException.Closed) {
-            warn(operation, failure);
+            warn(source, failure);
             return retry(Code.UNAVAILABLE, outcome, "This node does not serve the request now.");
         }
         return retry(Code.UNAVAILABLE, outcome, "No leader answered in time.");
@@ -144,11 +153,11 @@ final class Failures {
     }
 
     /** Callers can repeat a request that fails, so this logs once a second at most. */
-    private void warn(Operation operation, Throwable failure) {
+    private void warn(Source source, Throwable failure) {
         long last = lastWarningNanos.get();
         long now = System.nanoTime();
         if (now - last >= WARNING_INTERVAL_NANOS && lastWarningNanos.compareAndSet(last, now)) {
-            LOG.warn("[{}] an HTTP request failed path=/{}", group, operation.name(), failure);
+            LOG.warn("[{}] an HTTP request failed path=/{}", group, source.name(), failure);
         }
     }
 }

@@ -1,12 +1,15 @@
 package io.murmuration.http;
 
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the headers that may occur only once. */
+/** Reads a request's headers. */
 final class Headers {
+    private static final Pattern UNQUOTED = Pattern.compile("(?i)(^|,) *unquoted *($|[,;])");
+
     private Headers() {}
 
     /** Null if the header is absent. Throws a {@link Refusal} if it is repeated, because proxies may read either. */
@@ -22,5 +25,15 @@ final class Headers {
             }
         }
         return value;
+    }
+
+    /** Whether the caller lists "unquoted" among its preferences (RFC 7240). */
+    static boolean prefersUnquoted(HttpRequest request) {
+        for (HttpHeader header : request.getHeaders()) {
+            if (header.is("prefer") && UNQUOTED.matcher(header.value()).find()) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  *         .bind();
  * }</pre>
  *
- * <p>Each method that names a type throws an {@link IllegalArgumentException} if it is not a record, has a part without
- * a JSON form, or is already named. The functions that are passed here must be thread-safe, and must not block.
+ * <p>Each method that names a type throws an {@link IllegalArgumentException} if it is not a record or data class, has
+ * a part without a JSON form, or is already named. The functions that are passed here must be thread-safe, and must not
+ * block.
  *
  * <p>This is a builder. It cannot be changed once it has been used by {@link #bind()}, {@link #route} or
  * {@link #openApi}, and is thread-safe from then on.
@@ -45,6 +46,7 @@ public final class HttpApi {
     private Access access = Access.OPEN;
     private @Nullable Definition definition;
     private @Nullable Route route;
+    private @Nullable Function<Class<?>, Object> validators;
 
     private HttpApi(ClassicActorSystemProvider system, GroupClient client) {
         this.system = Objects.requireNonNull(system, "system");
@@ -76,7 +78,7 @@ public final class HttpApi {
     /**
      * Exposes a command that is held back until a condition holds, such as a blocking take from a queue. The command is
      * submitted once, when the condition holds or the wait ends. Another caller may be faster, so its fold must handle
-     * both cases.
+     * both cases. The callers of one node whose queries are equal take turns.
      *
      * @param type the command's record
      * @param query creates the query to wait on, which need not be exposed
@@ -87,7 +89,8 @@ public final class HttpApi {
      */
     public <C extends Command<?>, A> HttpApi commandWhen(
             Class<C> type, Function<? super C, ? extends Query<A>> query, Predicate<? super A> condition) {
-        changing().add(Operation.Kind.COMMAND_WHEN, type, type, Calls.commandWhen(type, query, condition));
+        WorkerQueues workers = new WorkerQueues(system.classicSystem().dispatcher());
+        changing().add(Operation.Kind.COMMAND_WHEN, type, type, Calls.commandWhen(type, query, condition, workers));
         return this;
     }
 
@@ -169,6 +172,20 @@ public final class HttpApi {
      */
     public <T> HttpApi checking(Class<T> type, Consumer<? super T> check) {
         changing().addCheck(type, check);
+        return this;
+    }
+
+    /**
+     * Lets a container create the validators of constraints, so that they can have dependencies. The Spring Boot
+     * starter does this for each {@code HttpApi} bean. Only the first call counts.
+     *
+     * @param factory returns an instance of a {@code jakarta.validation.ConstraintValidator} class
+     * @return this builder
+     * @since 0.4.0
+     */
+    public HttpApi creatingValidators(Function<Class<?>, Object> factory) {
+        changing();
+        validators = Objects.requireNonNullElse(validators, factory);
         return this;
     }
 
@@ -278,11 +295,11 @@ public final class HttpApi {
     /**
      * Returns the OpenAPI 3.1 document, for example to generate a client during a build.
      *
-     * @return the JSON that {@code /openapi.json} serves
+     * @return the JSON that {@code /openapi.json} serves, with the configured host and port as its server
      * @throws IllegalArgumentException if a setting is invalid, or an exposed type contains one that is not exposed
      */
     public String openApi() {
-        return OpenApi.of(definition());
+        return OpenApi.of(definition(), BaseUrl.of(definition().settings()));
     }
 
     private synchronized Catalog changing() {
@@ -297,6 +314,9 @@ public final class HttpApi {
             HttpSettings settings =
                     HttpSettings.from(system.classicSystem().settings().config(), overrides);
             catalog.verify();
+            if (settings.validation()) {
+                catalog.validate(client.group(), validators);
+            }
             Access complete = settings.tokensFile().map(access::withTokensFile).orElse(access);
             definition = new Definition(system.classicSystem(), client, catalog, complete, settings);
         }

@@ -18,6 +18,7 @@ record HttpSettings(
         Optional<Path> tokensFile,
         List<String> origins,
         boolean docs,
+        boolean validation,
         int bodyBytesMax,
         int requestsMax,
         int waitersMax,
@@ -34,6 +35,7 @@ record HttpSettings(
             "tokens-file",
             "origins",
             "docs",
+            "validation",
             "body-bytes-max",
             "requests-max",
             "waiters-max",
@@ -66,6 +68,7 @@ record HttpSettings(
                             .map(OriginGuard::normalize)
                             .toList(),
                     http.getBoolean("docs"),
+                    http.getBoolean("validation"),
                     within("body-bytes-max", http.getBytes("body-bytes-max"), 2, 8 << 20),
                     callersMax(http, "requests-max", Runtime.getRuntime().maxMemory()),
                     callersMax(http, "waiters-max", Runtime.getRuntime().maxMemory()),

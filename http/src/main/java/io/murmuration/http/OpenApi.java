@@ -6,19 +6,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.http.json.Examples;
 import io.murmuration.http.json.QueryParameters;
 import io.murmuration.http.json.RecordShape;
 import io.murmuration.http.json.Schemas;
 import io.murmuration.http.json.Types;
 import io.murmuration.machine.Keys;
+import io.murmuration.machine.internal.ClientDetails;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the OpenAPI 3.1 document of an API. The same definition gives the same text on every node. */
+/** Writes the OpenAPI 3.1 document of an API. Apart from its servers, it is the same on every node. */
 final class OpenApi {
     private static final String PROBLEM = "Problem";
     private static final String JSON = "application/json";
@@ -26,33 +32,51 @@ final class OpenApi {
     private static final Pattern WORD = Pattern.compile("-(.)");
     private static final String CONVENTIONS =
             "Replies have 64-bit integers and decimals as strings. Errors are RFC 9457"
-                    + " problems, whose `outcome` tells whether a command took effect. Retry 503 and 504 on any"
-                    + " node, with the same `Idempotency-Key`.";
+                    + " problems, whose `outcome` tells whether a command took effect. After a lost connection, 502,"
+                    + " 503 or 504, retry on any node with the same `Idempotency-Key`. A generated Go client needs"
+                    + " the default header `Prefer: unquoted`, or it keeps the quotes of a reply that is one string."
+                    + " JavaScript must send an integer above 2^53 as a string.";
+
+    /** Leaves time for a command within the 10 s after which a generated Java client gives up. */
+    private static final int SUGGESTED_WAIT_SECONDS = 4;
 
     private final Definition api;
     private final Schemas schemas;
     private final Set<String> operationIds = new HashSet<>();
+
+    /** They run when all schemas are defined. */
+    private final List<Runnable> examples = new ArrayList<>();
 
     private OpenApi(Definition api) {
         this.api = api;
         this.schemas = api.catalog().schemas(Set.of(PROBLEM));
     }
 
-    static String of(Definition api) {
-        return new OpenApi(api).document().toPrettyString();
+    /** {@code url} becomes the first server, because generators need an absolute one. */
+    static String of(Definition api, @Nullable String url) {
+        return new OpenApi(api).document(url).toPrettyString();
     }
 
-    private ObjectNode document() {
+    private ObjectNode document(@Nullable String url) {
         ObjectNode document = object().put("openapi", "3.1.0");
         document.putObject("info")
                 .put("title", api.client().group())
                 .put("version", "1")
                 .put("description", CONVENTIONS);
+        if (url != null) {
+            document.putArray("servers").addObject().put("url", url);
+        }
         // Relative to the document, so that it holds under any prefix and behind a proxy.
-        document.putArray("servers").addObject().put("url", ".");
+        document.withArrayProperty("servers").addObject().put("url", ".");
+        retention()
+                .ifPresent(keys -> document.withObjectProperty("info")
+                        .put("x-idempotency-key-retention-seconds", keys.toSeconds()));
+        List<Operation> served = api.catalog().operations().stream()
+                .filter(each -> each.whyUnserved(api.client()) == null)
+                .toList();
         ArrayNode security = document.putArray("security");
         ObjectNode paths = document.putObject("paths");
-        for (Operation operation : api.catalog().operations()) {
+        for (Operation operation : served) {
             boolean command = operation.kind().isCommand();
             paths.putObject("/" + operation.name())
                     .set(command ? "post" : "get", command ? command(operation) : query(operation, false));
@@ -61,18 +85,30 @@ final class OpenApi {
             }
         }
         // Last, so that these take no name from another operation.
-        for (Operation operation : api.catalog().operations()) {
+        for (Operation operation : served) {
             if (!operation.kind().isCommand()) {
                 paths.withObjectProperty("/" + operation.name()).set("post", query(operation, true));
             }
         }
         ObjectNode components = document.putObject("components");
         components.set("schemas", schemas.definitions().set(PROBLEM, problemSchema()));
+        examples.forEach(Runnable::run);
         if (api.access().bearer()) {
             components.putObject("securitySchemes").set("bearer", typed("http").put("scheme", "bearer"));
             security.addObject().putArray("bearer");
         }
         return document;
+    }
+
+    /** Empty on a remote client, which does not have the state machine. */
+    private Optional<Duration> retention() {
+        return Optional.ofNullable(api.client() instanceof ClientDetails details ? details.options() : null)
+                .map(options -> options.retention().time());
+    }
+
+    private static String inWords(Duration time) {
+        long seconds = time.toSeconds();
+        return seconds > 3600 && seconds % 3600 == 0 ? time.toHours() + " hours" : seconds + " seconds";
     }
 
     private ObjectNode command(Operation operation) {
@@ -81,7 +117,10 @@ final class OpenApi {
         parameters.add(parameter(
                         IdempotencyKeys.HEADER,
                         "header",
-                        "A new value for each command. Repeats get the first result, and are not applied again.",
+                        "A new value for each command. Repeats get the first result, and are not applied again."
+                                + " Keys are retained for "
+                                + retention().map(OpenApi::inWords).orElse("a limited time")
+                                + ", or less if their space runs out. A later repeat is a new command.",
                         typed("string").put("minLength", 1).put("maxLength", Keys.LENGTH_MAX))
                 .put("required", operation.kind().needsKey()));
         if (operation.kind() == Operation.Kind.COMMAND_WHEN) {
@@ -95,7 +134,7 @@ final class OpenApi {
         if (operation.rejection() != null) {
             ObjectNode typed = typed("object");
             typed.putObject("properties")
-                    .set("rejection", schemas.of(operation.rejection().type()));
+                    .set("rejection", schemas.ofReply(operation.rejection().type()));
             rejected = object().set("allOf", post.arrayNode().add(rejected).add(typed));
         }
         response(responses, "409", "The command was rejected.").set("content", content(PROBLEM_JSON, rejected));
@@ -107,9 +146,21 @@ final class OpenApi {
     }
 
     private void addBody(ObjectNode post, Operation operation) {
-        post.putObject("requestBody")
-                .put("required", true)
-                .set("content", content(JSON, schemas.of(Types.of(operation.type()))));
+        ObjectNode schema = schemas.ofRequest(Types.of(operation.type()));
+        ObjectNode content = content(JSON, schema);
+        post.putObject("requestBody").put("required", true).set("content", content);
+        addExample(content.withObjectProperty(JSON), schema, false);
+    }
+
+    private void addExample(ObjectNode owner, ObjectNode schema, boolean asText) {
+        examples.add(() -> {
+            JsonNode example = Examples.of(schema, schemas.definitions());
+            if (example == null) {
+                Examples.addToParts(schema, schemas.definitions());
+            } else {
+                owner.set("example", asText ? owner.textNode(example.toString()) : example);
+            }
+        });
     }
 
     private ObjectNode query(Operation operation, boolean byPost) {
@@ -141,7 +192,9 @@ final class OpenApi {
         ObjectNode responses = get.putObject("responses");
         Operation.Output reply = operation.reply();
         response(responses, "200", "An event with the answer as its data, now and after each change.")
-                .set("content", content("text/event-stream", reply == null ? typed("null") : schemas.of(reply.type())));
+                .set(
+                        "content",
+                        content("text/event-stream", reply == null ? typed("null") : schemas.ofReply(reply.type())));
         addCommonProblems(responses);
         return get;
     }
@@ -161,11 +214,20 @@ final class OpenApi {
     private ArrayNode fields(ObjectNode get, Operation operation) {
         ArrayNode parameters = get.putArray("parameters");
         for (RecordShape.Component component : operation.request().components()) {
+            ObjectNode schema = schemas.ofPresent(operation.request(), component);
+            boolean json = QueryParameters.isJson(component.shape());
+            boolean required = Schemas.isRequired(operation.request(), component)
+                    && (!QueryParameters.isRepeated(component.shape()) || schema.has("minItems"));
+            // Generated clients do not write an object as JSON in a URL, but they pass on a string.
             ObjectNode parameter = parameter(
-                            component.name(), "query", Schemas.descriptionOf(component), schemas.ofPresent(component))
-                    .put("required", component.isRequired() && !QueryParameters.isRepeated(component.shape()));
-            if (QueryParameters.isJson(component.shape())) {
-                parameter.set("content", content(JSON, parameter.remove("schema")));
+                            component.name(),
+                            "query",
+                            json ? "JSON text, as in the body of this path's POST." : null,
+                            json ? typed("string").put("contentMediaType", JSON).set("contentSchema", schema) : schema)
+                    .put("required", required);
+            described(parameter, Schemas.descriptionOf(component));
+            if (required) {
+                addExample(parameter, schema, json);
             }
             parameters.add(parameter);
         }
@@ -175,10 +237,17 @@ final class OpenApi {
     private ObjectNode waitParameter(Operation operation, String description) {
         int max = api.settings().waitSecondsMax();
         ObjectNode seconds = typed("integer").put("minimum", 0).put("maximum", max);
+        ObjectNode wait = parameter(
+                Endpoint.WAIT,
+                "query",
+                description + " In seconds; keep it well below your client's timeout, which may be 10 s.",
+                seconds);
         if (operation.kind().hasCondition()) {
             seconds.put("default", max);
+            // Required, so that a generated client never waits longer than its caller has chosen.
+            wait.put("required", true).put("example", Math.min(max, SUGGESTED_WAIT_SECONDS));
         }
-        return parameter(Endpoint.WAIT, "query", description + " In seconds.", seconds);
+        return wait;
     }
 
     private ObjectNode success(ObjectNode described, Operation operation) {
@@ -188,7 +257,8 @@ final class OpenApi {
             response(responses, "204", "Done.");
         } else {
             String atTimeout = operation.kind().hasCondition() ? ", also if the wait has timed out." : ".";
-            response(responses, "200", "The reply" + atTimeout).set("content", content(JSON, schemas.of(reply.type())));
+            response(responses, "200", "The reply" + atTimeout)
+                    .set("content", content(JSON, schemas.ofReply(reply.type())));
         }
         return responses;
     }

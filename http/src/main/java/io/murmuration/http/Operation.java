@@ -1,16 +1,21 @@
 package io.murmuration.http;
 
 import com.fasterxml.classmate.ResolvedType;
+import io.murmuration.GroupClient;
 import io.murmuration.http.json.RecordShape;
 import io.murmuration.http.json.Shape;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.ClientDetails;
+import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An exposed command or query.
  *
+ * @param answered the command or query whose reply is the response
  * @param reply null if the response has no content
  * @param rejection null unless the command declares one with {@code Rejects}
  */
@@ -18,10 +23,12 @@ record Operation(
         String name,
         Kind kind,
         Class<?> type,
+        Class<?> answered,
         RecordShape request,
         @Nullable Output reply,
         @Nullable Output rejection,
-        Calls.Call call) {
+        Calls.Call call)
+        implements Failures.Source {
 
     /** Named after the methods of {@link HttpApi}. */
     enum Kind {
@@ -56,7 +63,31 @@ record Operation(
         });
     }
 
+    /** Why this client could never serve the operation, or null. */
+    @Nullable
+    String whyUnserved(GroupClient client) {
+        if (client.group() == null) {
+            return null; // A test's mock has no name, and claims to support nothing.
+        }
+        for (Class<?> each : List.of(type, answered)) {
+            String name = each.getSimpleName();
+            if (Modifier.isAbstract(each.getModifiers())) {
+                continue; // only a request shows which query is awaited
+            }
+            if (!client.supports(each)) {
+                return "The state machine of " + client.group() + " has no function for " + name + ". Add "
+                        + (each == type && kind.isCommand() ? ".on(" : ".answering(") + name
+                        + ".class, ...), or do not expose it.";
+            }
+            String why = client instanceof ClientDetails details ? details.whyUnreachable(each) : null;
+            if (why != null) {
+                return name + " cannot be sent. " + why;
+            }
+        }
+        return null;
+    }
+
     Operation named(String other) {
-        return new Operation(other, kind, type, request, reply, rejection, call);
+        return new Operation(other, kind, type, answered, request, reply, rejection, call);
     }
 }

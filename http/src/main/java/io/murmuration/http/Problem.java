@@ -65,7 +65,7 @@ record Problem(
         UNAVAILABLE(503, "Unavailable"),
         OUTCOME_UNKNOWN(504, "Outcome unknown");
 
-        private final int status;
+        final int status;
         private final String title;
 
         Code(int status, String title) {

@@ -36,7 +36,7 @@ final class RequestObservations {
 
     RequestObservations(Definition api) {
         node = Murmuration.find(Adapter.toTyped(api.system())).orElse(null);
-        group = api.client().group();
+        group = String.valueOf(api.client().group());
     }
 
     /**

@@ -2,10 +2,12 @@ package io.murmuration.http;
 
 import io.murmuration.Versioned;
 import io.murmuration.http.json.StrictJson;
+import io.murmuration.http.json.UnquotedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns answers into responses, within the node's {@link BodyBudget}. Thread-safe. */
 final class Responses {
     /** Identifies the bytes of an answer. */
-    private record Key(Responses api, String operation, Object query, String version) {}
+    private record Key(Responses api, String operation, Object query, String version, boolean unquoted) {}
 
     private final BodyBudget budget;
     private final boolean strict;
@@ -37,7 +39,8 @@ final class Responses {
     }
 
     /** Throws a {@link Refusal} if there is no room for the answer to a query. */
-    HttpResponse success(Operation operation, Object request, Calls.Answer answer) throws IOException {
+    HttpResponse success(Operation operation, Object request, Calls.Answer answer, boolean prefersText)
+            throws IOException {
         HttpResponse response = operation.kind().isCommand() ? HttpResponse.create() : Endpoint.UNCACHED;
         String version = answer.version();
         if (version != null) {
@@ -47,9 +50,13 @@ final class Responses {
         if (!answer.changed() || reply == null) {
             return response.withStatus(answer.changed() ? StatusCodes.NO_CONTENT : StatusCodes.NOT_MODIFIED);
         }
-        byte[] encoded = strict ? StrictJson.write(reply.shape(), answer.value()) : null;
-        if (encoded != null && (encoded.length <= BodyBudget.SMALL_BYTES || budget.admitsStrict(encoded))) {
-            return response.withEntity(ContentTypes.APPLICATION_JSON, ByteString.fromArrayUnsafe(encoded));
+        boolean unquoted = prefersText && UnquotedText.fits(reply.shape());
+        ContentType type = unquoted ? ContentTypes.TEXT_PLAIN_UTF8 : ContentTypes.APPLICATION_JSON;
+        byte[] encoded = unquoted
+                ? UnquotedText.write(reply.shape(), answer.value())
+                : strict ? StrictJson.write(reply.shape(), answer.value()) : null;
+        if (encoded != null && (encoded.length <= BodyBudget.SMALL_BYTES || (strict && budget.admitsStrict(encoded)))) {
+            return response.withEntity(type, ByteString.fromArrayUnsafe(encoded));
         }
         Supplier<byte[]> bytes = () ->
                 encoded != null ? encoded : json(operation, answer.value()).toArrayUnsafe();
@@ -57,23 +64,23 @@ final class Responses {
         BodyBudget.Outgoing body = operation.kind().isCommand()
                 ? budget.force(encoded != null ? encoded : StrictJson.write(reply.shape(), answer.value()), connection)
                 : budget.share(
-                        version == null ? new Object() : new Key(this, operation.name(), request, version),
+                        version == null ? new Object() : new Key(this, operation.name(), request, version, unquoted),
                         bytes,
                         connection);
         if (body.size() <= BodyBudget.SMALL_BYTES) {
-            return response.withEntity(ContentTypes.APPLICATION_JSON, body.next());
+            return response.withEntity(type, body.next());
         }
         // Pekko HTTP does not run this if the connection has closed. The body then counts as stalled.
         Source<ByteString, ?> pieces = Source.fromIterator(() -> body)
                 .via(connection.<ByteString>flow())
                 .watchTermination((source, ended) -> ended.whenComplete((done, failure) -> body.close()));
-        return response.withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, body.size(), pieces));
+        return response.withEntity(HttpEntities.create(type, body.size(), pieces));
     }
 
     /** Returns a server-sent event, or throws a {@link Refusal} if there is no room for it. */
     BodyBudget.Outgoing event(Operation operation, Object query, Versioned<?> answer, KillSwitch connection) {
         return budget.share(
-                new Key(this, operation.name() + Endpoint.EVENTS, query, answer.version()),
+                new Key(this, operation.name() + Endpoint.EVENTS, query, answer.version(), false),
                 () -> ByteString.fromString("id: " + answer.version() + "\ndata: ")
                         .concat(json(operation, answer.value()))
                         .concat(ByteString.fromString("\n\n"))

@@ -8,7 +8,9 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.murmuration.codec.cbor.DataClass;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.spi.GroupHost;
 import io.murmuration.spi.HttpMemory;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +32,12 @@ final class HttpArchitectureTest {
                                 "io.murmuration.machine",
                                 "io.murmuration.security",
                                 "io.murmuration.http.."))
-                        .or(belongToAnyOf(SealedTypes.class, GroupHost.class, HttpMemory.class)))
+                        .or(belongToAnyOf(
+                                SealedTypes.class,
+                                DataClass.class,
+                                ClientDetails.class,
+                                GroupHost.class,
+                                HttpMemory.class)))
                 .check(CLASSES);
     }
 

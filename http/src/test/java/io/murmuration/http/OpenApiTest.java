@@ -6,18 +6,29 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.murmuration.GroupClient;
 import io.murmuration.machine.Command;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.server.Directives;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pcollections.PMap;
 
 /** The document describes what the server reads and writes, and nothing else. */
 final class OpenApiTest {
     private static final String STORE = "/paths/~1store/post";
     private static final String JSON = "/content/application~1json/schema";
+
+    /** With numbers for the longs. */
+    private static final String AS_INPUT = Everything.JSON.replaceAll("\"(-?[0-9]{1,19})\"(?!:)", "$1");
 
     private final HttpApi api = TestNode.api("").bearerTokens(Optional::of);
 
@@ -34,7 +45,7 @@ final class OpenApiTest {
     @Test
     void realResponsesMatchTheirSchemas() throws IOException {
         String token = "Authorization: Bearer alice";
-        String store = "{\"name\":\"schema\",\"value\":" + Everything.JSON + "}";
+        String store = "{\"name\":\"schema\",\"value\":" + AS_INPUT + "}";
         String problem = "/content/application~1problem+json/schema";
         try (HttpServer server = api.bind()) {
             JsonNode document = Wire.get(server.port(), "/openapi.json").json();
@@ -81,7 +92,7 @@ final class OpenApiTest {
     void onlyTheTypesOfRepliesAllowNewFields() throws IOException {
         JsonNode document = Wire.JSON.readTree(api.openApi());
         String later = Everything.JSON.replaceAll("\"(numbers|flag|x|parts|value)\":", "\"more\":1,$0");
-        String request = "{\"more\":1,\"name\":\"a\",\"value\":" + Everything.JSON + "}";
+        String request = "{\"more\":1,\"name\":\"a\",\"value\":" + AS_INPUT + "}";
 
         assertThat(errors(document, STORE + "/responses/200" + JSON, later)).isEmpty();
         assertThat(errors(document, STORE + "/requestBody" + JSON, request)).hasSize(1);
@@ -103,8 +114,9 @@ final class OpenApiTest {
 
     @Test
     void typesWithOneNameGetTheirOwnSchemas() throws IOException {
-        JsonNode document = Wire.JSON.readTree(
-                TestNode.empty(TestNode.COUNTERS, "").command(Generic.class).openApi());
+        JsonNode document = Wire.JSON.readTree(TestNode.empty(TestNode.NODE.client("generic", Generic.class, null), "")
+                .command(Generic.class)
+                .openApi());
         String post = "/paths/~1generic/post";
 
         assertThat(errors(document, post + "/requestBody" + JSON, "{\"problems\":[{\"text\":\"a\"}]}"))
@@ -131,6 +143,106 @@ final class OpenApiTest {
             for (String file : files) {
                 assertThat(Wire.get(server.port(), "/docs/" + file).status()).isEqualTo(200);
             }
+        }
+    }
+
+    @Test
+    void theExamplesAreValidRequests() throws IOException {
+        try (HttpServer server = TestNode.empty(TestNode.COUNTERS, "")
+                .command(Counters.Store.class)
+                .query(Counters.Echo.class)
+                .bind()) {
+            assertExamplesAreValid(server);
+        }
+    }
+
+    static void assertExamplesAreValid(HttpServer server) throws IOException {
+        JsonNode document = Wire.get(server.port(), "/openapi.json").json();
+        List<String> paths = document.get("paths")
+                .propertyStream()
+                .filter(path -> path.getValue().has("post"))
+                .map(Map.Entry::getKey)
+                .toList();
+        assertThat(paths).isNotEmpty();
+        for (String path : paths) {
+            String content = "/paths/~1" + path.substring(1) + "/post/requestBody/content/application~1json";
+            String example = document.requiredAt(content + "/example").toString();
+            assertThat(errors(document, content + "/schema", example)).isEmpty();
+            assertThat(Wire.post(server.port(), path, example).summary())
+                    .as(example)
+                    .startsWith("200 ");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        Accept: */*                                | http://127.0.0.1:PORT/v1
+        X-Forwarded-Host: a.example, b.example     | http://a.example/v1
+        X-Forwarded-Prefix: /shop/                 | http://127.0.0.1:PORT/shop/v1
+        Forwarded: proto=https;host="a.example:81" | https://a.example:81/v1
+        X-Forwarded-Host: a"b                      | .
+        """)
+    void theFirstServerIsTheOneThatTheCallerSees(String header, String url) throws IOException {
+        Route route = api.route();
+        try (HttpServer server = TestNode.api("").bind(Directives.pathPrefix("v1", () -> route))) {
+            assertThat(Wire.get(server.port(), "/v1/openapi.json", header)
+                            .json()
+                            .at("/servers/0/url")
+                            .asText())
+                    .isEqualTo(url.replace("PORT", "" + server.port()));
+        }
+    }
+
+    @Test
+    void tellsHowLongKeysAreRetained() {
+        assertThat(api.openApi()).contains("retained for 24 hours", "\"x-idempotency-key-retention-seconds\" : 86400");
+    }
+
+    @Test
+    void omitsWhatCanNeverBeServedButStillStarts() throws IOException {
+        GroupClient sharded = TestNode.NODE.start(ShardedGroup.of(
+                        "unrouted",
+                        Counters.machine(),
+                        Counters.Change.class,
+                        Counters.Change::name,
+                        new ShardSettings(1, 1))
+                .routing(Counters.Reached.class, Counters.Reached::name));
+        GroupClient remote = TestNode.NODE.client("elsewhere", Counters.Change.class, Counters.Reached.class);
+        for (GroupClient client : List.of(sharded, remote)) {
+            try (HttpServer server = TestNode.empty(client, "")
+                    .command(Counters.Clear.class)
+                    .query(Counters.ValueOf.class)
+                    .query(Counters.Reached.class)
+                    .commandThenAwait(
+                            Counters.Add.class,
+                            JobQueue.Length.class,
+                            (add, sum) -> new JobQueue.Length(),
+                            length -> true)
+                    .bind()) {
+                assertThat(Wire.get(server.port(), "/openapi.json")
+                                .json()
+                                .get("paths")
+                                .fieldNames())
+                        .toIterable()
+                        .containsExactly("/clear", "/reached", "/reached/events");
+                assertThat(Wire.get(server.port(), "/value-of?name=a").status()).isEqualTo(422);
+            }
+        }
+    }
+
+    @Test
+    void aCallerCanPreferTextWithoutQuotes() throws IOException {
+        try (HttpServer server = TestNode.api("").bind()) {
+            String prefer = "Prefer: respond-async, unquoted";
+            Wire.Reply reply = Wire.post(server.port(), "/add", Wire.add("unquoted", 5), prefer);
+
+            assertThat(reply.body()).isEqualTo("5");
+            assertThat(reply.headers().get("Content-Type")).startsWith("text/plain");
+            assertThat(Wire.get(server.port(), "/reached?name=unquoted&goal=6&wait=0", prefer)
+                            .body())
+                    .isEmpty();
+            assertThat(Wire.get(server.port(), "/echo?name=a", prefer).json().has("name"))
+                    .isTrue();
         }
     }
 

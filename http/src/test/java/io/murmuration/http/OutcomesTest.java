@@ -163,7 +163,8 @@ final class OutcomesTest {
             int port = binding.localAddress().getPort();
 
             assertThat(post(port, "/v1/plus", add("prefix", 2)).summary()).isEqualTo("200 \"2\"");
-            assertThat(get(port, "/v1/openapi.json").body()).isEqualTo(api.openApi());
+            assertThat(get(port, "/v1/openapi.json").body())
+                    .isEqualTo(api.openApi().replace("//127.0.0.1", "//127.0.0.1:" + port + "/v1"));
             assertThat(get(port, "/v1/docs").headers()).containsEntry("Location", "docs/");
             assertThat(get(port, "/v1/add").summary()).isEqualTo("200 own");
         } finally {

@@ -412,7 +412,7 @@ final class StarterTest {
         }
     }
 
-    private static String add(URI server) throws Exception {
+    static String add(URI server) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(server.resolve("/add"))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString("{\"amount\": \"1\"}"))

@@ -25,6 +25,10 @@ final class Child implements AutoCloseable {
         process.getOutputStream().close();
     }
 
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
     String output() throws IOException {
         return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
     }

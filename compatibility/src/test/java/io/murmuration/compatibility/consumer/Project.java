@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -51,6 +52,19 @@ final class Project implements AutoCloseable {
 
     static String murmuration(String module) {
         return dependency("io.murmuration", "murmuration-" + module, version(VERSION));
+    }
+
+    /** A dependency whose version is a property of this build, named without ".version". */
+    static String library(String group, String artifact, String property) throws IOException {
+        return dependency(group, artifact, version(property(property + ".version")));
+    }
+
+    /** The dependencies of a node with a validated HTTP API. */
+    static String httpService() throws IOException {
+        return murmuration("cluster-bootstrap")
+                + murmuration("http")
+                + library("org.hibernate.validator", "hibernate-validator", "hibernate-validator")
+                + library("ch.qos.logback", "logback-classic", "logback");
     }
 
     /** Returns a version property of this build's root POM. */
@@ -125,6 +139,28 @@ final class Project implements AutoCloseable {
         return Stream.of(Files.readString(resolve("classpath")).split(File.pathSeparator))
                 .map(Path::of)
                 .toList();
+    }
+
+    String classPathWith(String classes) throws Exception {
+        return classPath().stream()
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator, classes + File.pathSeparator, ""));
+    }
+
+    /** Compiles into the directory "classes". */
+    void javac(String classPath, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "javac").toString(),
+                "-encoding",
+                "UTF-8",
+                "-d",
+                "classes",
+                "-cp",
+                classPath));
+        command.addAll(List.of(arguments));
+        try (Child compiler = new Child(command(command))) {
+            compiler.awaitExit(0);
+        }
     }
 
     Child java(String... arguments) throws IOException {

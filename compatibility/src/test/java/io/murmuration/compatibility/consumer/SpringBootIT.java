@@ -74,6 +74,10 @@ final class SpringBootIT {
             assertTheGeneratedApiContinuesATrace(2);
         }
 
+        assertThat(Http.post(web(2), "/add/-1", "negative"))
+                .startsWith("409 ")
+                .contains("problem:rejected", "The amount is negative");
+
         int killed = leader();
         nodes.remove(killed).close();
         int survivor = killed % 3 + 1;
@@ -97,6 +101,10 @@ final class SpringBootIT {
         project.writePom(
                 block("xml")
                         + (boot4 ? Project.murmuration("http") : "")
+                        + Project.dependency(
+                                "org.springframework.ai",
+                                "spring-ai-model",
+                                Project.version(Project.property(boot4 ? "spring-ai-2.version" : "spring-ai.version")))
                         + Project.dependency("io.micrometer", "micrometer-tracing-bridge-otel", "")
                         + (boot4
                                 ? Project.dependency(
@@ -125,7 +133,7 @@ final class SpringBootIT {
         Files.createDirectories(project.resolve("src/main/resources"));
         Files.writeString(project.resolve("src/main/resources/application.yml"), yaml);
 
-        assertThat(project.maven("package")).contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
+        assertThat(project.maven("package")).contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0");
 
         assertMetadataIsPackaged();
         try (ZipFile jar = new ZipFile(project.resolve(JAR).toFile())) {

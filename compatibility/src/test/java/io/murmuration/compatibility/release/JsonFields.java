@@ -24,6 +24,11 @@ final class JsonFields {
     private static final Pattern OPTIONAL_TEXT =
             Pattern.compile(".*\\.(why|change|failure|problem|about|views\\[]\\.error)");
 
+    /** Released values that were wrong, with the right ones. A request's schema must allow a number for a long. */
+    private static final Map<String, String> CORRECTED = Map.of(
+            ".components.schemas.Echo.properties.values.$ref \"#/components/schemas/Values\"",
+            ".components.schemas.Echo.properties.values.$ref \"#/components/schemas/ValuesInput\"");
+
     private static final Pattern NODE_NAME = Pattern.compile("n\\d");
 
     private final Map<String, Set<String>> documents = new TreeMap<>();
@@ -67,7 +72,9 @@ final class JsonFields {
         for (String name : names) {
             Set<String> fields = documents.getOrDefault(name, Set.of());
             released.documents.getOrDefault(name, Set.of()).stream()
-                    .filter(field -> !fields.contains(field) && !isImplied(field, fields))
+                    .filter(field -> !fields.contains(field)
+                            && !fields.contains(CORRECTED.getOrDefault(field, field))
+                            && !isImplied(field, fields))
                     .forEach(field -> breaks.add(name + ": " + field));
         }
         return breaks;

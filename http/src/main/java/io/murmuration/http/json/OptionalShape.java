@@ -44,7 +44,7 @@ record OptionalShape(Class<?> type, ResolvedType contentType, Shape content) imp
         return content.fromText(text);
     }
 
-    private static @Nullable Object contentOf(Object value) {
+    static @Nullable Object contentOf(Object value) {
         if (value instanceof OptionalInt number) {
             return number.isPresent() ? number.getAsInt() : null;
         } else if (value instanceof OptionalLong number) {

@@ -5,9 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,22 +13,31 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A record: a JSON object with a field for each component, and no others. */
+/** A record or data class: a JSON object with a field for each component, and no others. */
 public final class RecordShape implements Shape {
-    /** {@code nullable} is true for a component with an annotation named Nullable. */
-    public record Component(String name, ResolvedType type, Shape shape, boolean nullable, Method accessor) {
+    /** {@code invisibleNullable} names an annotation that reflection does not show, if the component has one. */
+    public record Component(
+            String name,
+            ResolvedType type,
+            Shape shape,
+            boolean nullable,
+            @Nullable String invisibleNullable,
+            Components.Part part) {
         public boolean isRequired() {
             return !nullable && !(shape instanceof OptionalShape);
         }
     }
 
-    private final Constructor<?> constructor;
+    final Components source;
+
+    /** Set before the API is used. */
+    Constraints constraints = Constraints.NONE;
 
     /** Filled after construction, because a component can refer to this shape. */
     private final Map<String, Component> components = new LinkedHashMap<>();
 
-    RecordShape(Constructor<?> constructor) {
-        this.constructor = constructor;
+    RecordShape(Components source) {
+        this.source = source;
     }
 
     void add(Component component) {
@@ -68,7 +75,9 @@ public final class RecordShape implements Shape {
             }
         }
         try {
-            return constructor.newInstance(values);
+            Object value = source.create(values);
+            constraints.check(value, values);
+            return value;
         } catch (InvocationTargetException refused) {
             throw InvalidInput.refusedBy(Objects.requireNonNullElse(refused.getCause(), refused));
         } catch (ReflectiveOperationException impossible) {
@@ -77,6 +86,11 @@ public final class RecordShape implements Shape {
     }
 
     private static @Nullable Object read(Component component, @Nullable JsonNode given) {
+        if ((given == null || given.isNull()) && component.isRequired() && component.invisibleNullable() != null) {
+            throw new InvalidInput("needs a value, because its @" + component.invisibleNullable()
+                    + " is not visible at run time. To make it optional, the service must declare an Optional or use"
+                    + " @org.jspecify.annotations.Nullable.");
+        }
         if (given == null && component.isRequired()) {
             throw new InvalidInput("is missing.");
         }
@@ -91,7 +105,7 @@ public final class RecordShape implements Shape {
             try {
                 Object part = component.shape() instanceof Scalar
                         ? null
-                        : component.accessor().invoke(value);
+                        : component.part().valueIn(value);
                 if (part != null) {
                     component.shape().forEachRecord(part, action);
                 }
@@ -112,7 +126,7 @@ public final class RecordShape implements Shape {
         for (Component component : components.values()) {
             out.writeFieldName(component.name());
             try {
-                component.shape().writeNullable(component.accessor().invoke(value), out);
+                component.shape().writeNullable(component.part().valueIn(value), out);
             } catch (ReflectiveOperationException thrown) {
                 throw new IOException("The accessor " + component.name() + " threw " + thrown.getCause(), thrown);
             }

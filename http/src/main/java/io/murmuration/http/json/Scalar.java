@@ -57,7 +57,7 @@ record Scalar(
         }
     }
 
-    private boolean isText() {
+    boolean isText() {
         return schema.path("type").asText().equals("string");
     }
 

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class Scalars {
     private static final String WHOLE = "^-?(0|[1-9][0-9]*)$";
 
-    private static final String DECIMAL = "^-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]{1,3})?$";
+    /** Without a comma, at which older validators of Go cut a pattern. */
+    private static final String DECIMAL = "^-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9][0-9]?[0-9]?)?$";
 
     private static final Pattern UUID_FORMS =
             Pattern.compile("(?:urn:uuid:|\\{)?(\\p{XDigit}{8})-?(\\p{XDigit}{4})-?(\\p{XDigit}{4})-?(\\p{XDigit}{4})"

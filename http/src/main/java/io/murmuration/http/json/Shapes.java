@@ -3,21 +3,21 @@ package io.murmuration.http.json;
 import com.fasterxml.classmate.ResolvedType;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.murmuration.codec.cbor.DataClass;
 import io.murmuration.codec.cbor.SealedTypes;
-import java.lang.reflect.AccessibleObject;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 
 /** Finds the shapes of types and of all that they contain, and refuses a type that has none. Not thread-safe. */
 public final class Shapes {
@@ -30,6 +30,8 @@ public final class Shapes {
     private final boolean input;
     private final Map<ResolvedType, Shape> shapes = new LinkedHashMap<>();
     private final Map<Class<?>, String> places = new LinkedHashMap<>();
+
+    private final Map<Class<?>, Map<String, String>> invisibleNullables = new HashMap<>();
 
     private Shapes(boolean input) {
         this.input = input;
@@ -76,9 +78,9 @@ public final class Shapes {
             return scalar;
         } else if (raw == Optional.class || OPTIONAL_NUMBERS.containsKey(raw)) {
             return optional(type, place);
-        } else if (raw.isRecord()) {
+        } else if (Components.exist(raw) && !SealedTypes.isFamily(raw)) {
             return record(type, place);
-        } else if (raw.isInterface() && SealedTypes.isFamily(raw)) {
+        } else if (Modifier.isAbstract(raw.getModifiers()) && SealedTypes.isFamily(raw)) {
             return family(type, place);
         } else if (raw.isArray() || Collection.class.isAssignableFrom(raw)) {
             return list(type, place);
@@ -89,7 +91,8 @@ public final class Shapes {
                 type,
                 place,
                 "it has no JSON form. Use a record, a sealed interface of records, an enum, a string, a number, a"
-                        + " java.time value, or an Optional, collection or map with its type arguments.");
+                        + " java.time value, or an Optional, collection or map with its type arguments."
+                        + (raw.isInterface() || raw.getName().startsWith("java.") ? "" : " " + Components.REMEDY));
     }
 
     private Shape optional(ResolvedType type, String place) {
@@ -131,22 +134,35 @@ public final class Shapes {
 
     private Shape record(ResolvedType type, String place) {
         Class<?> raw = type.getErasedType();
-        RecordComponent[] components = raw.getRecordComponents();
-        RecordShape shape = new RecordShape(opened(canonicalConstructor(raw), type, place));
+        Components components = Objects.requireNonNull(Components.of(raw));
+        if (!components.open()) {
+            throw refused(type, place, "its module does not open its package. Add an opens directive.");
+        }
+        RecordShape shape = new RecordShape(components);
         shapes.put(type, shape);
         JsonIgnoreProperties ignored = raw.getAnnotation(JsonIgnoreProperties.class);
-        for (RecordComponent component : components) {
-            String name = component.getName();
-            if (component.getAccessor().isAnnotationPresent(JsonIgnore.class)
-                    || (ignored != null && Arrays.asList(ignored.value()).contains(name))) {
+        for (Components.Part part : components.parts()) {
+            String name = part.field().getName();
+            boolean hidden = raw.isRecord()
+                    ? Objects.requireNonNull(part.getter()).isAnnotationPresent(JsonIgnore.class)
+                    : part.annotation(JsonIgnore.class).isPresent();
+            if (hidden || (ignored != null && Arrays.asList(ignored.value()).contains(name))) {
                 throw refused(
                         type, place, "Jackson is told to ignore its component " + name + ". Use a record without it.");
             }
-            ResolvedType declared = Types.within(type, component.getGenericType());
+            Class<?> owner = part.field().getDeclaringClass();
+            ResolvedType declared =
+                    Types.within(type.findSupertype(owner), part.field().getGenericType());
             Shape content = of(declared, place + "." + name);
-            boolean nullable = isNullable(component) && !declared.isPrimitive() && !(content instanceof OptionalShape);
-            shape.add(new RecordShape.Component(
-                    name, declared, content, nullable, opened(component.getAccessor(), type, place)));
+            String invisible = invisibleNullables
+                    .computeIfAbsent(owner, InvisibleNullables::of)
+                    .get(name);
+            boolean marked = (invisible != null && DataClass.isKotlin(owner))
+                    || part.annotations()
+                            .anyMatch(each ->
+                                    each.annotationType().getSimpleName().equals("Nullable"));
+            boolean nullable = marked && !declared.isPrimitive() && !(content instanceof OptionalShape);
+            shape.add(new RecordShape.Component(name, declared, content, nullable, invisible, part));
         }
         return shape;
     }
@@ -157,12 +173,16 @@ public final class Shapes {
         for (Class<?> member : SealedTypes.members(type.getErasedType())) {
             ResolvedType resolved = Types.member(type, member);
             String name = SealedTypes.name(member);
-            if (!member.isRecord() && !member.isEnum()) {
-                throw refused(type, place, "it permits " + name + ", which is neither a record nor an enum.");
+            Components components = member.isEnum() || SealedTypes.isFamily(member) ? null : Components.of(member);
+            if (components == null && !member.isEnum()) {
+                throw refused(
+                        type,
+                        place,
+                        "it permits " + name + ", which is neither a record nor an enum. " + Components.REMEDY);
             }
-            if (member.isRecord()
-                    && Stream.of(member.getRecordComponents())
-                            .anyMatch(component -> component.getName().equals(FamilyShape.TYPE))) {
+            if (components != null
+                    && components.parts().stream()
+                            .anyMatch(part -> part.field().getName().equals(FamilyShape.TYPE))) {
                 throw refused(
                         type,
                         place,
@@ -172,30 +192,6 @@ public final class Shapes {
             shape.members.put(name, new FamilyShape.Member(resolved, of(resolved, place + "(" + name + ")")));
         }
         return shape;
-    }
-
-    private static boolean isNullable(RecordComponent component) {
-        return Stream.of(component.getAnnotatedType(), component.getAccessor())
-                .flatMap(element -> Stream.of(element.getAnnotations()))
-                .anyMatch(annotation ->
-                        annotation.annotationType().getSimpleName().equals("Nullable"));
-    }
-
-    private static Constructor<?> canonicalConstructor(Class<?> record) {
-        try {
-            return record.getDeclaredConstructor(Stream.of(record.getRecordComponents())
-                    .map(RecordComponent::getType)
-                    .toArray(Class<?>[]::new));
-        } catch (NoSuchMethodException impossible) {
-            throw new IllegalStateException(impossible);
-        }
-    }
-
-    private static <T extends AccessibleObject> T opened(T member, ResolvedType type, String place) {
-        if (!member.trySetAccessible()) {
-            throw refused(type, place, "its module does not open its package. Add an opens directive.");
-        }
-        return member;
     }
 
     private static IllegalArgumentException refused(ResolvedType type, String place, String reason) {

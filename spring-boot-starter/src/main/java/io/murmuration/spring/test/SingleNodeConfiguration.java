@@ -18,13 +18,10 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.PriorityOrdered;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.FileSystemUtils;
 
 /** The beans of a {@link MurmurationTest}. Not a {@code Configuration}, so that no component scan finds it. */
 final class SingleNodeConfiguration {
-    private static final boolean HAS_HTTP = ClassUtils.isPresent("io.murmuration.http.HttpApi", null);
-
     /** Runs before any bean is created, and so before such a node has opened its data directory. */
     @Bean
     static BeanFactoryPostProcessor murmurationOwnNodeGuard() {
@@ -55,9 +52,7 @@ final class SingleNodeConfiguration {
                     Cluster cluster = Cluster.get(node.system());
                     cluster.join(cluster.selfAddress());
                 }
-                if (HAS_HTTP) {
-                    HttpApis.moveToFreePort(bean, name);
-                }
+                moveToFreePort(bean, name);
                 return bean instanceof ShardedGroup<?> sharded
                         ? sharded.withSettings(new ShardSettings(sharded.shards(), 1))
                         : bean;
@@ -65,24 +60,19 @@ final class SingleNodeConfiguration {
         };
     }
 
-    /** Loaded only if murmuration-http is present. */
-    private static final class HttpApis {
-        private HttpApis() {}
-
-        /** An API's own settings override the node's. */
-        static void moveToFreePort(Object bean, String name) {
-            if (bean instanceof HttpApi api) {
-                try {
-                    api.configured(ConfigFactory.parseResources(MurmurationTest.class, "single-node.conf")
-                            .getConfig("murmuration.http")
-                            .withoutPath("tokens-file"));
-                } catch (IllegalStateException inUse) {
-                    LoggerFactory.getLogger(MurmurationTest.class)
-                            .warn(
-                                    "The bean {} keeps any address and TLS that it sets, because its route or openApi"
-                                            + " has been called already.",
-                                    name);
-                }
+    /** An API's own settings override the node's. */
+    private static void moveToFreePort(Object bean, String name) {
+        if (bean instanceof HttpApi api) {
+            try {
+                api.configured(ConfigFactory.parseResources(MurmurationTest.class, "single-node.conf")
+                        .getConfig("murmuration.http")
+                        .withoutPath("tokens-file"));
+            } catch (IllegalStateException inUse) {
+                LoggerFactory.getLogger(MurmurationTest.class)
+                        .warn(
+                                "The bean {} keeps any address and TLS that it sets, because its route or openApi"
+                                        + " has been called already.",
+                                name);
             }
         }
     }
