@@ -47,7 +47,8 @@ final class EntityMutants {
                                 "() -> disk.checkpoint(index)",
                                 "() -> { String name = disk.checkpoint(index); disk.write(table); return name; }")
                         .withEntities("CRASH")
-                        .caughtBy("TABLE_INTACT", "SAME_STATE", "TRUE_READ"),
+                        .caughtBy("TABLE_INTACT", "SAME_STATE", "TRUE_READ")
+                        .from(8),
                 Mutant.of("checkpoint without its last batch", SOURCE, "no snapshot can be loaded")
                         .patch(
                                 WORKING,
@@ -57,8 +58,8 @@ final class EntityMutants {
                         .caughtBy("TABLE_INTACT"),
                 Mutant.of("changes trimmed while being written", SOURCE, "a fold reads an outdated entity")
                         .patch(ROWS, "0 : backing.writtenIndex();", "0 : backing.writingIndex();")
-                        .withEntities("LOSS")
-                        .caughtBy("SAME_STATE"),
+                        .caughtByUnitTest("io.murmuration.core.apply.entities.RowTableTest"
+                                + "#aFullTableKeepsAChangeUntilItsWriteHasEnded"),
                 Mutant.of("one change too many trimmed", SOURCE, "an entity loses a command")
                         .patch(ROWS, "if (node.index() > written) { kept", "if (node.index() > written + 1) { kept")
                         .withEntities("SLOW_DISK")
@@ -69,7 +70,8 @@ final class EntityMutants {
                                 "if (node.index() > written) { each",
                                 "if (node.index() > written && node.value().length > 0) { each")
                         .withEntities("LOSS")
-                        .caughtBy("SAME_STATE", "TRUE_READ"),
+                        .caughtBy("SAME_STATE", "TRUE_READ")
+                        .from(5),
                 Mutant.of("stored row hides its change", SOURCE, "a page shows an outdated entity")
                         .patch(
                                 "core/apply/entities/MergedCursor.java",
@@ -88,7 +90,8 @@ final class EntityMutants {
                 Mutant.of("index of a checkpoint unchecked", SOURCE, "older rows are combined with newer sessions")
                         .patch(WORKING, "AppliedIndex.require(copy, checkpoint, index);", "")
                         .withEntities("DAMAGED_TABLE")
-                        .caughtBy("SAME_STATE", "TRUE_READ"),
+                        .caughtBy("SAME_STATE", "TRUE_READ")
+                        .from(10),
                 Mutant.of("corrupt table not refilled", SOURCE, "the replica fails again and again")
                         .patch(
                                 "actor/driver/ReplicaLifecycle.java",

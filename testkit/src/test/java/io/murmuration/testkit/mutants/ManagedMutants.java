@@ -113,7 +113,8 @@ final class ManagedMutants {
                                         + " try { folded(entry.id(), now, KeyedCommand.commandOf(p.command()));"
                                         + " aborted = null; } catch (FoldFailed again) {} }")
                         .withJobs("UPGRADE")
-                        .caughtBy("REJECTION_STANDS", "HONEST_OUTCOME"),
+                        .caughtBy("REJECTION_STANDS", "HONEST_OUTCOME")
+                        .from(5),
                 Mutant.of("a dry run survives a configuration entry", "dry runs", "the wrong command is rejected")
                         .patch("core/log/Leader.java", "dryRun.discard(); activation.", "activation.")
                         .withJobs("CHANGE_MEMBERS", "SLOW_MAILBOX")

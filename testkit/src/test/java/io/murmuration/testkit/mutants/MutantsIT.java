@@ -26,6 +26,9 @@ final class MutantsIT {
         Hunt hunt = Hunt.of(mutant, mutant.from());
 
         Finding finding = hunt.finding();
+        if (hunt.seeds() > 10) {
+            System.out.println("To save time, let \"" + mutant.name() + "\" start from seed " + hunt.seed() + ".");
+        }
         assertThat(finding)
                 .as("The mutant survived %d seeds starting at %d: %s", hunt.seeds(), mutant.from(), mutant.breaks())
                 .isNotNull();

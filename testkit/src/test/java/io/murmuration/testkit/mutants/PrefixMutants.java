@@ -191,9 +191,8 @@ final class PrefixMutants {
                         .patch(
                                 "core/model/Replay.java",
                                 "if (kept == null) {",
-                                "int at = entries.isEmpty() ? -1 : (int) (base.index() - first());"
-                                        + " if (kept == null || at < 0 || at >= entries.size()"
-                                        + " || !entries.get(at).id().equals(base)) {")
+                                "if (kept == null || entries.isEmpty() || first() > base.index()"
+                                        + " || !entries.id(base.index()).equals(base)) {")
                         .caughtByUnitTest(MODEL + "ReplayTest#doesNotRecheckTheBaseOfAnInstalledSnapshotAgainstTheLog"),
                 Mutant.of(
                                 "one journal record too many deleted",

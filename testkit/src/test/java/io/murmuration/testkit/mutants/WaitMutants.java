@@ -52,8 +52,7 @@ final class WaitMutants {
                 Mutant.of("silent replica is trusted", SOURCE, "waiters on a follower that is cut off never wake")
                         .patch(LOCAL, "return running && !Deadline.due(overdueAt, now);", "return running;")
                         .patch(LOCAL, "return isCurrent(now) ?", "return !Deadline.due(overdueAt, now) ?")
-                        .withWaiters("LOSS")
-                        .caughtBy("WAITERS_WAKE"),
+                        .caughtByUnitTest(TEST + "turnsToOtherMembersWhileItsReplicaCannotConfirmARead"),
                 Mutant.of("waiters ignore a new Machine", SOURCE, "they do not wake after a restart of the replica")
                         .patch(LOCAL, "confirmedAt = NONE; awaiting = NONE;", "confirmedAt = NONE;")
                         .caughtByUnitTest(TEST + "continuesOnTheNextMachine"),
