@@ -8,6 +8,8 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefProvider;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.EmptyLocalActorRef;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.InternalClusterAction;
 import org.apache.pekko.dispatch.Mailbox;
 import org.apache.pekko.persistence.SnapshotProtocol.LoadSnapshotFailed;
 import org.apache.pekko.persistence.SnapshotProtocol.LoadSnapshotResult;
@@ -61,5 +63,17 @@ public final class PekkoInternals {
 
     private interface Quarantine {
         void apply(Address address, Option<Object> uid, String reason);
+    }
+
+    /** Sends this node's request to join again, which the public API ignores once any member has welcomed it. */
+    public static void repeatJoin(Cluster cluster, Address member) {
+        cluster.system()
+                .actorSelection(member + "/system/cluster/core/daemon")
+                .tell(
+                        new InternalClusterAction.Join(
+                                cluster.selfUniqueAddress(),
+                                cluster.selfRoles(),
+                                cluster.selfMember().appVersion()),
+                        cluster.clusterCore());
     }
 }

@@ -177,6 +177,7 @@ final class NodeActor {
             Cluster cluster = Cluster.get(context.getSystem());
             cluster.subscriptions().tell(Subscribe.create(events, MemberEvent.class));
             cluster.subscriptions().tell(Subscribe.create(reached, ReachabilityEvent.class));
+            context.spawnAnonymous(JoinRepeater.create(), DispatcherSelector.sameAsParent());
         }
     }
 
