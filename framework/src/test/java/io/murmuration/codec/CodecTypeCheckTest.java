@@ -20,11 +20,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.AbstractMap;
 import java.util.Collection;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import javax.tools.ToolProvider;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -180,7 +180,7 @@ public class CodecTypeCheckTest {
         Codec both = GroupCodec.forGroup(system, Group.of("shop", CodecTypes.machine(0L, Lists.class)));
         Map.of(new Longs(), 7L, new Words(), "7").forEach((request, element) -> {
             Codec alone = GroupCodec.forClient(system, "shop", List.of(request.getClass()), List.of());
-            for (List<?> reply : List.<List<?>>of(List.of(), List.of(element), new LinkedList<>())) {
+            for (List<?> reply : List.<List<?>>of(List.of(), List.of(element), new CopyOnWriteArrayList<>())) {
                 Encoded encoded = both.encodeReply(reply, request);
                 assertThat(encoded).isEqualTo(alone.encode(reply));
                 assertThat(both.atBaseLevel(encoded)).isEqualTo(alone.atBaseLevel(encoded));

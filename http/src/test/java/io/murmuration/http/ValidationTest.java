@@ -50,6 +50,7 @@ final class ValidationTest {
 
     interface Strict {}
 
+    @SuppressWarnings("MultipleNullnessAnnotations") // older commands may lack the note, but new ones need it
     record Withdraw(
             @Positive @Max(1000) @Max(value = 1, groups = Strict.class)
             long amount,

@@ -90,7 +90,7 @@ final class SingleNodeConfiguration {
             Config settings = ConfigFactory.parseResources(MurmurationTest.class, "single-node.conf")
                     .withValue("murmuration.data-dir", ConfigValueFactory.fromAnyRef(directory.toString()));
             // The node would warn of the keys of a missing library.
-            return HAS_HTTP ? settings : settings.withoutPath("murmuration.http");
+            return settings;
         }
 
         @Override
