@@ -87,10 +87,8 @@ final class SingleNodeConfiguration {
 
         @Override
         public Config settings() {
-            Config settings = ConfigFactory.parseResources(MurmurationTest.class, "single-node.conf")
+            return ConfigFactory.parseResources(MurmurationTest.class, "single-node.conf")
                     .withValue("murmuration.data-dir", ConfigValueFactory.fromAnyRef(directory.toString()));
-            // The node would warn of the keys of a missing library.
-            return settings;
         }
 
         @Override
