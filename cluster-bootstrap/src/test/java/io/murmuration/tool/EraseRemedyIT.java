@@ -83,7 +83,9 @@ final class EraseRemedyIT {
     void replacesAVoterThatHasLostAcknowledgedEntries() throws IOException {
         nodes.stop("n3");
         Path older = JournalCommandIT.copy(root.resolve("n3"), root.resolve("older"));
-        Replica<Long> replica = start("n3").get(0);
+        // Without the other group, which would lose an entry too if it has just changed its leader.
+        Replica<Long> replica =
+                nodes.start("n3", "-Dmurmuration.bootstrap-mode=never").start(counter("a"));
         result(replica.ask(new AdminNodes.Add(0), LONG));
         result(replica.read(sum -> sum));
         nodes.stop("n3");
