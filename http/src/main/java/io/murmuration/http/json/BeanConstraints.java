@@ -17,13 +17,16 @@ import jakarta.validation.Validator;
 import jakarta.validation.groups.Default;
 import jakarta.validation.metadata.BeanDescriptor;
 import jakarta.validation.metadata.ConstraintDescriptor;
-import jakarta.validation.metadata.ConstructorDescriptor;
 import jakarta.validation.metadata.ContainerDescriptor;
 import jakarta.validation.metadata.ElementDescriptor;
+import jakarta.validation.metadata.ExecutableDescriptor;
 import java.lang.annotation.ElementType;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -49,7 +52,9 @@ final class BeanConstraints extends Constraints {
     private final Components source;
     private final BeanDescriptor bean;
     /** Kotlin puts a property's annotation only on the constructor's parameter. */
-    private final @Nullable ConstructorDescriptor constructor;
+    private final @Nullable ExecutableDescriptor constructor;
+    /** Stands in for a constructor that takes a value class, which Kotlin makes synthetic and validators ignore. */
+    private final @Nullable Method copy;
 
     private final Consumer<RuntimeException> unusable;
 
@@ -59,9 +64,25 @@ final class BeanConstraints extends Constraints {
         this.source = source;
         this.unusable = unusable;
         this.bean = validator.getConstraintsForClass(type);
-        this.constructor = type.isRecord() && !DataClass.isKotlin(type)
-                ? null
-                : bean.getConstraintsForConstructor(source.constructor().getParameterTypes());
+        Class<?>[] parameters = source.constructor().getParameterTypes();
+        this.copy = Stream.of(type.getDeclaredMethods())
+                .filter(each ->
+                        each.getName().startsWith("copy-") && Arrays.equals(each.getParameterTypes(), parameters))
+                .findFirst()
+                .orElse(null);
+        if (copy != null) {
+            this.constructor = bean.getConstraintsForMethod(copy.getName(), parameters);
+        } else {
+            this.constructor =
+                    type.isRecord() && !DataClass.isKotlin(type) ? null : bean.getConstraintsForConstructor(parameters);
+        }
+        if (constructor == null
+                && Stream.of(type.getDeclaredConstructors())
+                        .filter(Constructor::isSynthetic)
+                        .flatMap(Constraints::annotationsOfParameters)
+                        .anyMatch(each -> isConstraint(each.annotationType(), "jakarta.validation"))) {
+            unusable.accept(new ConstraintDeclarationException("Put it on the field, as in @field:Positive."));
+        }
     }
 
     /** Throws if there is no validator. */
@@ -121,7 +142,7 @@ final class BeanConstraints extends Constraints {
         bean.getConstrainedProperties()
                 .forEach(each ->
                         attempt(() -> validator.validateValue(bean.getElementClass(), each.getPropertyName(), null)));
-        if (constructor != null) {
+        if (constructor != null && copy == null) {
             attempt(() -> validator
                     .forExecutables()
                     .validateConstructorParameters(
@@ -163,7 +184,9 @@ final class BeanConstraints extends Constraints {
             bean.getConstrainedProperties()
                     .forEach(each -> enforce(() -> validator.validateProperty(value, each.getPropertyName())));
         }
-        if (constructor != null) {
+        if (constructor != null && copy != null) {
+            enforce(() -> validator.forExecutables().validateParameters(value, copy, arguments));
+        } else if (constructor != null) {
             enforce(() -> validator.forExecutables().validateConstructorParameters(source.constructor(), arguments));
         }
     }

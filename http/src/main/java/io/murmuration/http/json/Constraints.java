@@ -4,6 +4,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -73,17 +74,17 @@ public class Constraints {
 
     private static Set<String> declaring(List<RecordShape> records, String api) {
         return records.stream()
-                .map(each -> each.source.constructor())
-                .filter(constructor -> Stream.concat(
-                                annotationsOf(constructor.getDeclaringClass()),
-                                Stream.of(constructor.getParameterAnnotations()).flatMap(Stream::of))
+                .map(each -> each.source.constructor().getDeclaringClass())
+                .filter(type -> Stream.concat(
+                                annotationsOf(type),
+                                Stream.of(type.getDeclaredConstructors()).flatMap(Constraints::annotationsOfParameters))
                         .anyMatch(each -> isConstraint(each.annotationType(), api)))
-                .map(constructor -> constructor.getDeclaringClass().getSimpleName())
+                .map(Class::getSimpleName)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** A repeated constraint is inside a list, which is nested in its annotation. */
-    private static boolean isConstraint(@Nullable Class<?> annotation, String api) {
+    static boolean isConstraint(@Nullable Class<?> annotation, String api) {
         return annotation != null
                 && (Stream.of(annotation.getAnnotations())
                                 .anyMatch(
@@ -112,5 +113,9 @@ public class Constraints {
         if (type instanceof AnnotatedParameterizedType generic) {
             Stream.of(generic.getAnnotatedActualTypeArguments()).forEach(each -> collect(each, into));
         }
+    }
+
+    static Stream<Annotation> annotationsOfParameters(Constructor<?> constructor) {
+        return Stream.of(constructor.getParameterAnnotations()).flatMap(Stream::of);
     }
 }
