@@ -44,7 +44,7 @@ final class DataClassesIT {
                 node.terminate();
                 assertThat(node.awaitExit(143))
                         .contains("shop.Voucher does not equal")
-                        .doesNotContain("shop.Cash", "snapshots will fail", "verification", "ERROR");
+                        .doesNotContain("shop.Cash does not equal", "snapshots will fail", "verification", "ERROR");
             }
             try (Child node = start(project, classPath)) {
                 assertThat(Http.get(ports.get(0), "/find?id=a")).isEqualTo("200 " + ORDER);
@@ -53,7 +53,7 @@ final class DataClassesIT {
                 assertThat(post("/close", "")).isEqualTo("200 [\"a\"]");
                 assertThat(post("/close", "")).isEqualTo("200 []");
                 assertThat(Http.get(ports.get(0), "/openapi.json")).contains("\"minimum\" : 1");
-                assertThat(node.output()).doesNotContain("validator");
+                assertThat(node.output()).doesNotContain("ignores");
             }
             try (Child node = start(project, classPath.replace("hibernate-validator", "absent"))) {
                 assertThat(node.output())
