@@ -127,6 +127,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The API comparison loads the supertypes of every class. -->
+    <dependency>
+      <groupId>jakarta.validation</groupId>
+      <artifactId>jakarta.validation-api</artifactId>
+      <version>${jakarta-validation.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- For the HTTP API of 0.3.0. -->
     <dependency>
       <groupId>com.github.victools</groupId>
