@@ -61,12 +61,12 @@ public final class AdminAccess {
     /** Empty if no token is configured. */
     private final String token;
 
-    private final Optional<TokensFile> tokens;
+    private final Optional<TokensFile> tokensFile;
     private final boolean tls;
 
-    private AdminAccess(String token, Optional<TokensFile> tokens, boolean tls) {
+    private AdminAccess(String token, String file, boolean tls) {
         this.token = token;
-        this.tokens = tokens;
+        this.tokensFile = file.isBlank() ? Optional.empty() : Optional.of(new TokensFile(Path.of(file), FILE_RULES));
         this.tls = tls;
     }
 
@@ -94,9 +94,7 @@ public final class AdminAccess {
                     + " example the output of: openssl rand -hex 32");
         }
         String file = config.hasPath(FILE_RULES.key()) ? config.getString(FILE_RULES.key()) : "";
-        Optional<TokensFile> tokens =
-                file.isBlank() ? Optional.empty() : Optional.of(new TokensFile(Path.of(file), FILE_RULES));
-        return new AdminAccess(token, tokens, TlsSettings.from(config).isPresent());
+        return new AdminAccess(token, file, TlsSettings.from(config).isPresent());
     }
 
     /**
@@ -219,13 +217,14 @@ public final class AdminAccess {
     private Optional<Caller> holder(String presented) {
         return !token.isEmpty() && TokensFile.matches(presented, token)
                 ? Optional.of(new Caller("admin-token", true))
-                : tokens.flatMap(file -> file.find(presented))
+                : tokensFile
+                        .flatMap(file -> file.find(presented))
                         .map(found ->
                                 new Caller("token:" + found.name(), found.role().equals("admin")));
     }
 
     private boolean hasTokens() {
-        return !token.isEmpty() || tokens.isPresent();
+        return !token.isEmpty() || tokensFile.isPresent();
     }
 
     /** Ignores the user name. */
@@ -260,7 +259,7 @@ public final class AdminAccess {
         String problem;
         if (!hasTokens()) {
             problem = "This request needs a client certificate from the cluster's CA; this node has no admin token.";
-        } else if (tokens.isPresent()) {
+        } else if (tokensFile.isPresent()) {
             problem = (tokenPresented ? "The token is wrong. " : "") + "This request needs "
                     + (tls ? "a client certificate or " : "") + "a token from this node's " + FILE_RULES.key()
                     + ", sent as Authorization: Bearer TOKEN.";

@@ -135,7 +135,14 @@ final class ApiCompatibilityTest {
         broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible() && !hidesAField(type));
         Options options = Options.newDefault();
         options.setOutputOnlyModifications(true);
-        return broken.isEmpty() ? "" : new StdoutOutputGenerator(options, broken).generate();
+        // The report omits a class that only inherits its incompatibility.
+        List<String> names = broken.stream()
+                .map(type -> type.getFullyQualifiedName() + " "
+                        + type.getCompatibilityChanges().stream()
+                                .map(change -> change.getType())
+                                .toList())
+                .toList();
+        return broken.isEmpty() ? "" : names + "\n" + new StdoutOutputGenerator(options, broken).generate();
     }
 
     /** In a final class, japicmp does not report a public field that has lost its visibility. */
