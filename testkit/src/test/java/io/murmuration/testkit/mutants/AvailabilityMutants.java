@@ -59,7 +59,8 @@ final class AvailabilityMutants {
                 Mutant.of("leads before it has replayed", SOURCE, "callers wait for the new leader's replay")
                         .patch(COORDINATOR, "preference.now(lag.caughtUp(heard)", "preference.now(heard")
                         .withFaults("PLANNED_WORK", "PRIORITIES")
-                        .caughtBy("NO_PLANNED_OUTAGE"),
+                        .caughtBy("NO_PLANNED_OUTAGE")
+                        .from(63),
                 Mutant.of("ok to stop during a catch-up", SOURCE, "the majority depends on a voter that is far behind")
                         .patch(
                                 "actor/status/StopRule.java",

@@ -19,11 +19,13 @@ final class ShardMutants {
                                 "if (incumbent == null) {",
                                 "if (own != null) { return ADOPT; } if (incumbent == null) {")
                         .withShards("LOST_MAJORITY")
-                        .caughtBy("ONE_HISTORY", "PLACEMENT_SETTLES", "LIVENESS"),
+                        .caughtBy("ONE_HISTORY", "PLACEMENT_SETTLES", "LIVENESS")
+                        .from(87),
                 Mutant.of("agent never halts a replica", FENCING, "a history that the map has replaced keeps serving")
                         .patch(NODE + "Fence.java", "if (halts && incumbent != null) {", "if (halts && now == 0) {")
                         .withShards("LOST_MAJORITY")
-                        .caughtBy("ONE_HISTORY", "PLACEMENT_SETTLES", "LIVENESS"),
+                        .caughtBy("ONE_HISTORY", "PLACEMENT_SETTLES", "LIVENESS")
+                        .from(87),
                 Mutant.of(
                                 "only the survivor fences",
                                 FENCING,
@@ -73,15 +75,16 @@ final class ShardMutants {
                                 "if (halted != null && rpc instanceof FoundingRpc.GroupExists) {",
                                 "if (node.isEmpty()) {")
                         .withShards("LOST_MAJORITY", "RESTORE_FROM_COPY")
-                        .caughtBy("LIVENESS", "PLACEMENT_SETTLES"),
+                        .caughtBy("LIVENESS", "PLACEMENT_SETTLES")
+                        .from(67),
                 Mutant.of("session named by its index alone", "rollback", "a client gets another one's replies")
                         .patch(
                                 "core/apply/AppliedState.java",
                                 "salted ? gateway.sessionAt(id.index()) : id.index()",
                                 "id.index()")
                         .withShards("RESTORE_FROM_COPY")
-                        .from(449)
-                        .caughtBy("SENT_ONCE", "TRUE_ANSWER", "LIVENESS"),
+                        .caughtBy("SENT_ONCE", "TRUE_ANSWER", "LIVENESS")
+                        .from(449),
                 Mutant.of("lower session number ignored", "rollback", "a client never renews its session")
                         .patch(
                                 "core/client/CommandTracker.java",
@@ -99,7 +102,8 @@ final class ShardMutants {
                                 "meta.stamp() == 0 ? meta.group() : numbering(meta);",
                                 "meta.group();")
                         .withShards("LOST_MAJORITY")
-                        .caughtBy("SENT_ONCE"),
+                        .caughtBy("SENT_ONCE")
+                        .from(35),
                 Mutant.of("numbering named by its term alone", SENT, "a term that is used twice repeats its numbers")
                         .patch("sharding/shard/Sent.java", "mix(mix(meta.index()) ^ meta.stamp())", "0")
                         .withShards("RESTORE_FROM_COPY")
@@ -110,7 +114,8 @@ final class ShardMutants {
                                 "if (why == null || fill(key, limit) > senderFill) {",
                                 "if (senderFill >= 0) {")
                         .withShards("CUT", "CRASH")
-                        .caughtBy("LIVENESS"));
+                        .caughtBy("LIVENESS")
+                        .from(21));
     }
 
     static List<Mutant> guards() {
@@ -118,10 +123,12 @@ final class ShardMutants {
                 Mutant.of("second process of a name acts", AGENT, "an empty process evicts the node with the data")
                         .patch(NODE + "ServiceNode.java", "if (namesake.standsBy(began)) {", "if (began == 0) {")
                         .withShards("SECOND_PROCESS", "CRASH")
-                        .caughtBy("NAMESAKE_KEEPS_REPLICAS"),
+                        .caughtBy("NAMESAKE_KEEPS_REPLICAS")
+                        .from(5),
                 Mutant.of("replace-lost = manual ignored", AGENT, "a lost disk is refilled without an operator")
                         .patch(NODE + "PlacementGroup.java", "settings.repairs()", "true")
                         .withShards("WIPE")
-                        .caughtBy("NAMESAKE_KEEPS_REPLICAS"));
+                        .caughtBy("NAMESAKE_KEEPS_REPLICAS")
+                        .from(20));
     }
 }
