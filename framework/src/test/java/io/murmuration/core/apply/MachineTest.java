@@ -17,6 +17,7 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
@@ -25,6 +26,7 @@ import io.murmuration.machine.StateMachine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class MachineTest {
@@ -47,6 +49,25 @@ class MachineTest {
     @Test
     void reportsItsAppliedIndexToTheLogAtStart() {
         assertThat(machine.start()).containsExactly(new Effect.Ready(0));
+    }
+
+    @Test
+    void aGatewayThatOutlivesARollbackCannotUseTheSessionThatAnotherOpensAtTheSameIndex() {
+        Payload level = new Payload.MembersSet(Till.MEMBERS.withFeatureLevel(FeatureLevel.SHARD_HISTORIES));
+        UUID survivor = UUID.fromString("3f2c1a90-5b7e-4c11-9d42-0a6b8e7f1c35");
+        UUID newcomer = UUID.fromString("b81d47e2-90c3-4f5a-8e16-72d9c4a0b3f8");
+        Machine<List<String>> lost = Till.fresh();
+        List<Entry> lostLog = List.of(entry(1, level), entry(2, open(survivor, "n1")));
+        Effect.Answer opened = only(Effect.Answer.class, drained(lost, lost.committed(lostLog, true)))
+                .get(0);
+        long session = ((ClientRpc.Opened) opened.message()).session();
+
+        feed(level, open(newcomer, "n2"));
+        List<Effect> effects = feed(Till.proposed(session, 1, 1, new Till.Pay("late")));
+
+        assertThat(only(Effect.Answer.class, effects))
+                .noneMatch(answer -> answer.node().equals("n2"));
+        assertThat(machine.state()).isEmpty();
     }
 
     @Test

@@ -82,9 +82,8 @@ final class ShardMutants {
                                 "core/apply/AppliedState.java",
                                 "salted ? gateway.sessionAt(id.index()) : id.index()",
                                 "id.index()")
-                        .withShards("RESTORE_FROM_COPY")
-                        .caughtBy("SENT_ONCE", "TRUE_ANSWER", "LIVENESS")
-                        .from(449),
+                        .caughtByUnitTest("io.murmuration.core.apply.MachineTest"
+                                + "#aGatewayThatOutlivesARollbackCannotUseTheSessionThatAnotherOpensAtTheSameIndex"),
                 Mutant.of("lower session number ignored", "rollback", "a client never renews its session")
                         .patch(
                                 "core/client/CommandTracker.java",
