@@ -21,8 +21,8 @@ forget_progress() {
 # Prints the names of the classes that have tests, as in io.murmuration.TidyTest. SpringBootIT runs those of its own
 # project, and checks their number.
 test_classes() {
-    git grep --untracked -lE '^ *@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|ArchTest)\b' -- '*.java' \
-        ':!compatibility/src/test/spring-boot' |
+    git grep --untracked -lE '^ *@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|ArchTest|On\w+Releases?)\b' \
+        -- '*.java' ':!compatibility/src/test/spring-boot' ':!*/On*Release.java' ':!*/On*Releases.java' |
         sed -E 's#.*src/(test|main)/java/##; s#\.java$##; s#/#.#g' | sort -u
 }
 

@@ -24,13 +24,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The API of a machine of entities, as one group and sharded. Each test uses keys with its own prefix. */
-@ParameterizedClass
-@ValueSource(booleans = {false, true})
-final class EntitiesTest {
+/** The API of a machine of entities, as one group. Each test uses keys with its own prefix. */
+class EntitiesTest {
 
     record Shelf(int items, Optional<String> label) {}
 
@@ -63,7 +59,12 @@ final class EntitiesTest {
     private final Spy spy;
     private final HttpServer server;
 
-    EntitiesTest(boolean sharded) {
+    boolean isSharded() {
+        return false;
+    }
+
+    EntitiesTest() {
+        boolean sharded = isSharded();
         GroupClient shelves = sharded ? SHARDS : GROUP;
         shelves.ready().toCompletableFuture().join();
         spy = new Spy(shelves);
