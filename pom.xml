@@ -36,6 +36,7 @@
     <module>examples/inventory</module>
     <module>examples/locks</module>
     <module>examples/wallets</module>
+    <module>examples/shop</module>
     <module>compatibility</module>
   </modules>
 

@@ -52,6 +52,9 @@ final class BaselineBenchmark implements Callable<Integer> {
     @Option(names = "--cores", description = "Measures the Log and Machine cores on one thread, instead of clusters.")
     private boolean cores;
 
+    @Option(names = "--entities", description = "Measures 10,000 plain entities in the heap, instead of the counter.")
+    private boolean entities;
+
     @Option(names = "--warm-up", description = "Seconds of load for each cluster before the first window.")
     private int warmUp = 120;
 
@@ -105,8 +108,8 @@ final class BaselineBenchmark implements Callable<Integer> {
 
     private void compareClusters(PrintWriter out, String classPath) throws Exception {
         Setup setup = options.setup(List.of("-Xms1g", "-Xmx1g", "-XX:+UseSerialGC"), Map.of());
-        try (CounterCluster own = new CounterCluster(setup);
-                CounterCluster other = new CounterCluster(setup)) {
+        try (CounterCluster own = cluster(setup);
+                CounterCluster other = cluster(setup)) {
             other.nodes().forEach(node -> node.classPath(classPath));
             own.run(() -> other.run(() -> {
                 long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(2L * warmUp);
@@ -124,10 +127,19 @@ final class BaselineBenchmark implements Callable<Integer> {
         }
     }
 
-    private static Sample window(CounterCluster cluster) throws Exception {
-        JvmNode leader = cluster.node(cluster.leader());
+    private CounterCluster cluster(Setup setup) {
+        return entities ? new CounterCluster(setup, 3, EntityNode.class, EntityNode.class) : new CounterCluster(setup);
+    }
+
+    private Sample window(CounterCluster cluster) throws Exception {
+        JvmNode leader = cluster.node(entities ? "n1" : cluster.leader());
+        if (entities) {
+            leader.ask("size").thenCompose(size -> leader.ask("lead n1")).get(1, TimeUnit.MINUTES);
+        }
         CpuTimes before = CpuTimes.now(cluster.processes());
-        Recorder.Measured load = CounterCluster.load(List.of(leader), Operation.of("add"), 64, 64, WINDOW, 0);
+        Recorder.Measured load = entities
+                ? CounterCluster.measured(leader.ask("put 10000 64 " + WINDOW.toMillis()), Duration.ofMinutes(1))
+                : CounterCluster.load(List.of(leader), Operation.of("add"), 64, 64, WINDOW, 0);
         Sample sample = Sample.of(load.answers(), before, CpuTimes.now(cluster.processes()));
         if (load.failures() > 0) {
             throw new IllegalStateException(load.failures() + " commands failed: " + load.failure());

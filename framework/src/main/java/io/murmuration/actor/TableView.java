@@ -4,6 +4,8 @@ import io.murmuration.actor.table.TableEngine.CacheUse;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
+import io.murmuration.machine.internal.IndexProgress;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -16,6 +18,7 @@ import java.util.function.Supplier;
  * @param full whether those changes, or those of all tables of the node, have reached their limit
  * @param cache the cache that all tables of the node share
  * @param unreadable the finding about entities that this release cannot decode, or empty
+ * @param building the indices that are being built
  */
 public record TableView(
         boolean onDisk,
@@ -25,13 +28,15 @@ public record TableView(
         long unwrittenBytes,
         boolean full,
         CacheUse cache,
-        String unreadable) {
+        String unreadable,
+        List<IndexProgress> building) {
 
     /** Describes a table without blocking. {@code cache} is called only for a table on disk. */
-    public static TableView of(RowTable table, Supplier<CacheUse> cache, String unreadable) {
+    public static TableView of(
+            RowTable table, Supplier<CacheUse> cache, String unreadable, List<IndexProgress> building) {
         Backing disk = table.backing();
         return disk == null
-                ? new TableView(false, table.size(), table.rowBytes(), 0, 0, false, CacheUse.NONE, unreadable)
+                ? new TableView(false, table.size(), table.rowBytes(), 0, 0, false, CacheUse.NONE, unreadable, building)
                 : new TableView(
                         true,
                         table.size(),
@@ -40,7 +45,8 @@ public record TableView(
                         table.changesBytes(),
                         table.isFull() || disk.memory().waits(TableMemory.Use.CHANGES),
                         cache.get(),
-                        unreadable);
+                        unreadable,
+                        building);
     }
 
     /** The value of {@code murmuration.entities.storage}. */

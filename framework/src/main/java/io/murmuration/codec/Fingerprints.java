@@ -9,6 +9,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.ValueHasher;
 import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.spi.Relayed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,8 +34,8 @@ final class Fingerprints {
     /** Bounded by the classes of the group. */
     private final Map<Class<?>, Traits> traits = new ConcurrentHashMap<>();
 
-    /** By the classes of a carrier and its command. */
-    private final Map<List<Class<?>>, Traits> carriers = new ConcurrentHashMap<>();
+    /** By the class of a carrier and the type of its command, or by the type of a request or answer. */
+    private final Map<List<Object>, Traits> carriers = new ConcurrentHashMap<>();
 
     /**
      * How the values of a class are hashed.
@@ -130,8 +131,18 @@ final class Fingerprints {
         Traits known = traits.get(type);
         if (known == null && value instanceof Relayed<?> relayed) {
             Traits command = traitsOf(Objects.requireNonNull(relayed.command()));
+            return carriers.computeIfAbsent(List.of(type, command.type()), key -> carrying(type, command));
+        }
+        if (known == null && value instanceof Carrier<?> carrier) {
+            JavaType generic = types.carriers.of(carrier);
             return carriers.computeIfAbsent(
-                    List.of(type, command.type().getRawClass()), key -> carrying(type, command));
+                    List.of(generic),
+                    key -> new Traits(
+                            generic,
+                            type.getName(),
+                            mix(0, type.getName()),
+                            ReachableClasses.from(generic).stream().anyMatch(this::showsHashOrder),
+                            true));
         }
         return known != null ? known : traits.computeIfAbsent(type, this::inspect);
     }

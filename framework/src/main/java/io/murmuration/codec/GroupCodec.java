@@ -29,6 +29,8 @@ import io.murmuration.core.model.Verification;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.StoredConstants;
 import io.murmuration.machine.spi.EntityState;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -103,8 +105,8 @@ public class GroupCodec implements Codec {
         this.cbor = cbor;
         types.exact().keySet().forEach(type -> byClass.put(type.getRawClass(), cbor.form(type)));
         types.declared().keySet().forEach(type -> byDeclaration.put(type, cbor.form(type)));
-        wrappers = new WrapperForms(cbor);
-        types.wrapped().keySet().forEach(type -> wrapped.add(wrappers.of(type.getRawClass(), type.containedType(0))));
+        wrappers = new WrapperForms(cbor, types.carriers);
+        types.wrapped().keySet().forEach(type -> wrapped.add(wrappers.of(type)));
         for (JavaType type : types.bound().keySet()) {
             Serializer serializer = bindings.of(type.getRawClass());
             if (serializer != null) {
@@ -121,6 +123,10 @@ public class GroupCodec implements Codec {
         parts = new HashedParts(cbor.mapper(), cbor.aliases());
         valueForms = new ValueForms(cbor, types, parts);
         entities = types.hasEntities();
+        types.classes().stream()
+                .filter(Class::isEnum)
+                .forEach(type ->
+                        StoredConstants.register(type, name -> cbor.aliases().stored(type, name)));
         escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
     }
 
@@ -601,6 +607,9 @@ public class GroupCodec implements Codec {
         ValueEncoder known = encoders.get(type);
         if (known != null) {
             return known;
+        }
+        if (value instanceof Carrier<?> carrier) {
+            return new CborEncoder(wrappers.of(carrier), cbor.roundTrip());
         }
         Object content = WrapperForms.contentOf(value);
         return content == null ? encoders.computeIfAbsent(type, this::encoderOf) : wrapperEncoder(type, content);

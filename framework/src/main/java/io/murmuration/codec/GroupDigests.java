@@ -4,6 +4,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.cbor.ValueHasher;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ValueDigests;
+import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.spi.Relayed;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -32,6 +33,10 @@ public final class GroupDigests implements ValueDigests {
 
     @Override
     public @Nullable Form ofAction(Object value) {
+        Carrier<?> request = Carrier.in(value);
+        if (request != null) {
+            return forms.of(request, value instanceof Relayed<?>);
+        }
         return value instanceof Relayed<?> carrier
                 ? forms.relayed.get(SealedTypes.classOf(Objects.requireNonNull(carrier.command())))
                 : forms.actions.get(SealedTypes.classOf(value));

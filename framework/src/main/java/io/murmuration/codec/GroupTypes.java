@@ -9,6 +9,8 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.machine.spi.StateWrapper;
@@ -26,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TimeZone;
 import org.apache.pekko.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the types that a group may encode and decode: its commands and queries, their declared replies, and its
@@ -71,6 +74,7 @@ final class GroupTypes {
     private final List<JavaType> states = new ArrayList<>();
 
     private boolean entities;
+    final CarrierTypes carriers = new CarrierTypes();
 
     private GroupTypes(TypeFactory factory, SerializerBindings bindings) {
         this.factory = factory;
@@ -84,12 +88,56 @@ final class GroupTypes {
      */
     static GroupTypes of(StateMachine<?> machine, TypeFactory factory, SerializerBindings bindings) {
         GroupTypes types = ofClient(machine.commands(), machine.queries(), factory, bindings);
-        machine.options().effects().forEach(types::addEffect);
-        machine.spi().relayed().forEach(types::requireRelayable);
+        own(machine.options().effects()).forEach(types::addEffect);
+        own(machine.spi().relayed()).forEach(types::requireRelayable);
         types.addInitial(EntityState.withoutTable(machine.initial()));
         types.entities = machine.options().entities();
+        EntityState<?> table = EntityState.in(machine.initial());
+        if (table != null) {
+            types.addKinds(Kinds.of(table.schema()), machine.commands());
+        }
         types.refuseAmbiguousState();
         return types;
+    }
+
+    private static List<Class<?>> own(Collection<Class<?>> types) {
+        return types.stream()
+                .filter(type -> !Carrier.class.isAssignableFrom(type))
+                .toList();
+    }
+
+    private void addKinds(Kinds kinds, Collection<Class<?>> commands) {
+        kinds.all().stream().skip(1).forEach(kind -> addState(SealedTypes.classOf(kind.initial()), kind.initial()));
+        kinds.rowTypes().forEach((table, type) -> {
+            add(factory.constructType(type), "the row of the table " + table);
+            states.add(factory.constructType(type));
+        });
+        for (Class<?> command : kinds.requested()) {
+            requireRelayable(command);
+            JavaType[] rejections = factory.constructType(command).findTypeParameters(Rejects.class);
+            for (JavaType carrier : carriers.add(
+                    factory,
+                    command,
+                    requireAnswerable(replyOf.get(command)),
+                    requireAnswerable(rejections.length == 0 ? null : rejections[0]))) {
+                wrapped.put(carrier, "the request " + command.getSimpleName() + " or its answer");
+                actions.add(carrier);
+                commands.stream()
+                        .filter(Relayed.class::isAssignableFrom)
+                        .forEach(envelope -> actions.add(addWrapper(envelope, carrier)));
+            }
+        }
+    }
+
+    private @Nullable JavaType requireAnswerable(@Nullable JavaType value) {
+        for (JavaType type : bound.keySet()) {
+            if (value != null
+                    && value.isTypeOrSuperTypeOf(type.getRawClass())
+                    && !WrapperForms.canWrapBound(type.getRawClass())) {
+                throw new IllegalArgumentException(WrapperForms.whyNotWrapped("The answer", type.getRawClass()));
+            }
+        }
+        return value;
     }
 
     /**
@@ -104,7 +152,7 @@ final class GroupTypes {
             SerializerBindings bindings) {
         GroupTypes types = new GroupTypes(factory, bindings);
         // Replies to queries are not compared between members, so they are not part of the reply shape.
-        for (Class<?> command : commands) {
+        for (Class<?> command : own(commands)) {
             JavaType reply = types.addRequest(command, Command.class, "command");
             if (!reply.hasRawClass(Void.class)) {
                 types.replies.add(reply);
@@ -284,10 +332,11 @@ final class GroupTypes {
     }
 
     private void addState(Class<?> state, Object initial) {
+        int known = states.size();
         declared.keySet().stream()
                 .filter(type -> type.getRawClass().isInstance(initial))
                 .forEach(states::add);
-        if (!states.isEmpty()) {
+        if (states.size() > known) {
             return;
         }
         if (state.getTypeParameters().length > 0 && bindings.of(state) == null) {

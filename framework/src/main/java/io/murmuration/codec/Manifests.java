@@ -8,6 +8,7 @@ import io.murmuration.actor.cbor.Migrations;
 import io.murmuration.codec.cbor.Manifest;
 import io.murmuration.codec.cbor.Migration;
 import io.murmuration.core.model.Codec.CodecException;
+import io.murmuration.machine.internal.Carrier;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -82,6 +83,13 @@ final class Manifests {
     }
 
     private static CborMapping required(String manifest, @Nullable CborMapping form) {
+        if (form == null && Carrier.isNamedIn(manifest)) {
+            throw new CodecException(
+                    "The request or answer " + manifest + " cannot be decoded. Keep the command's onAnswer and the"
+                            + " types of its reply and rejection, or add the former name of a renamed class to "
+                            + Aliases.PATH + ". If a later version uses it, deploy that version on this node too.",
+                    null);
+        }
         if (form == null) {
             throw new CodecException(
                     "The type " + manifest

@@ -8,6 +8,8 @@ import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.ValueDigests;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.spi.Relayed;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +35,9 @@ final class ValueForms {
 
     /** By the class of the command that is carried. */
     final Map<Class<?>, Form> relayed = new HashMap<>();
+
+    /** By whether a request or answer is relayed, and by its type. */
+    private final Map<List<Object>, Form> carriers = new HashMap<>();
 
     final Map<Long, Form> byShape = new HashMap<>();
     final @Nullable Form state;
@@ -61,7 +66,20 @@ final class ValueForms {
                         types.states());
     }
 
+    @Nullable
+    Form of(Carrier<?> carrier, boolean isRelayed) {
+        return carriers.get(List.of(isRelayed, types.carriers.of(carrier)));
+    }
+
     private void addAction(JavaType type) {
+        boolean isRelayed = type.isTypeOrSubTypeOf(Relayed.class);
+        JavaType own = isRelayed ? type.containedType(0) : type;
+        if (own.isTypeOrSubTypeOf(Carrier.class)) {
+            String label = "the requests or answers of "
+                    + own.containedType(0).getRawClass().getSimpleName();
+            carriers.put(List.of(isRelayed, own), form("action", label, type));
+            return;
+        }
         Class<?> raw = type.getRawClass();
         if (type.containedTypeCount() == 1) {
             Class<?> command = type.containedType(0).getRawClass();

@@ -3,6 +3,7 @@ package io.murmuration.codec;
 import com.fasterxml.jackson.databind.JavaType;
 import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.machine.spi.StateWrapper;
 import java.util.Map;
@@ -20,13 +21,15 @@ final class WrapperForms {
             Set.of(String.class, Long.class, Integer.class, Boolean.class, byte[].class);
 
     private final CborSerializer cbor;
+    private final CarrierTypes carriers;
 
     /** Bounded by the types of the group. */
     private final Map<Key, CborMapping> forms = new ConcurrentHashMap<>();
 
     private record Key(Class<?> wrapper, JavaType content) {}
 
-    WrapperForms(CborSerializer cbor) {
+    WrapperForms(CborSerializer cbor, CarrierTypes carriers) {
+        this.carriers = carriers;
         this.cbor = cbor;
     }
 
@@ -53,5 +56,15 @@ final class WrapperForms {
         return forms.computeIfAbsent(
                 new Key(wrapper, content),
                 key -> cbor.form(cbor.mapper().getTypeFactory().constructParametricType(wrapper, content)));
+    }
+
+    CborMapping of(Carrier<?> carrier) {
+        return of(carriers.of(carrier));
+    }
+
+    CborMapping of(JavaType wrapper) {
+        return wrapper.isTypeOrSubTypeOf(Carrier.class)
+                ? forms.computeIfAbsent(new Key(Carrier.class, wrapper), key -> cbor.form(wrapper))
+                : of(wrapper.getRawClass(), wrapper.containedType(0));
     }
 }

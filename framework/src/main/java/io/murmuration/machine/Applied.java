@@ -1,9 +1,11 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,8 +160,26 @@ public record Applied<S, R>(
     }
 
     /**
-     * Deletes the entity, in a machine of {@link Entities}. The state of this result is ignored. The entity's timers
-     * stay pending, so cancel them too.
+     * Sends a command to an entity, in a machine of {@link Entities}. It is applied exactly once, in whichever shard.
+     * This entity then gets the {@link Answer} exactly once, in the fold that {@link EntityBuilder#onAnswer} has
+     * registered.
+     *
+     * @param key requests and emitted commands with the same key are applied in order
+     * @param command a command of the machine, of at most half of {@code murmuration.command-bytes-max}, because its
+     *     answer carries it back
+     * @return a copy of this result with the request
+     * @since 0.4.0
+     */
+    public Applied<S, R> request(String key, Command<?> command) {
+        return emit(
+                key,
+                new Request<>(
+                        new UUID(0, 0), "", "", key, Objects.requireNonNull(command, "A request needs a command.")));
+    }
+
+    /**
+     * Deletes the entity and its rows, in a machine of {@link Entities}. The state of this result is ignored. The
+     * entity's timers stay pending, so cancel them too.
      *
      * @return a copy of this result with the deletion
      * @since 0.3.0

@@ -1,6 +1,9 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.Request;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * An applied command and its outcome, which are the same on every node.
@@ -32,6 +35,18 @@ public record Changed(Meta meta, Command<?> command, Outcome outcome) {
      */
     public long index() {
         return meta.index();
+    }
+
+    /**
+     * {@return the command that another entity has sent with {@link Applied#request}, if this entry applies one} Then
+     * {@link #command} is an internal wrapper, and the outcome lacks the reply, which goes to the sender.
+     *
+     * @since 0.4.0
+     */
+    public Optional<Command<?>> requested() {
+        return Carrier.in(command) instanceof Request<?> request
+                ? Optional.of((Command<?>) request.command())
+                : Optional.empty();
     }
 
     /**

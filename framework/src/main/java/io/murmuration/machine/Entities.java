@@ -14,8 +14,8 @@ import java.util.function.Function;
  *     .build();
  * }</pre>
  *
- * <p>{@link #find} and {@link #page} are for tests and invariants. A running replica offers only queries, and its read
- * functions can only count the entities.
+ * <p>The methods that read entities and rows are for tests and invariants. A running replica offers only queries, and
+ * its read functions can only count the entities.
  *
  * @param <E> the type of an entity
  * @since 0.3.0
@@ -37,7 +37,7 @@ public interface Entities<E> {
         return new EntityBuilder<>(initial, commands, command -> key.apply(commands.cast(command)));
     }
 
-    /** {@return how many entities exist} */
+    /** {@return how many entities exist; the state of a machine counts those of all kinds} */
     long size();
 
     /**
@@ -53,4 +53,37 @@ public interface Entities<E> {
      * @param range the keys, and the most entities to return
      */
     Page<E> page(KeyRange range);
+
+    /**
+     * {@return the entities of another kind}
+     *
+     * @param name the name that was passed to {@link EntityBuilder#kind}
+     * @param type their type
+     * @param <K> their type
+     * @since 0.4.0
+     */
+    default <K> Entities<K> kind(String name, Class<K> type) {
+        throw new UnsupportedOperationException("These entities have no kinds.");
+    }
+
+    /**
+     * {@return the rows of an entity, as a query reads them}
+     *
+     * @param key the entity's key
+     * @since 0.4.0
+     */
+    default Rows rowsOf(String key) {
+        throw new UnsupportedOperationException("These entities have no rows.");
+    }
+
+    /**
+     * {@return the first rows in a range, from all entities}
+     *
+     * @param range a whole table, or a range of an index
+     * @param <T> the type of a row
+     * @since 0.4.0
+     */
+    default <T> RowPage<T> rows(RowRange<T> range) {
+        throw new UnsupportedOperationException("These entities have no rows.");
+    }
 }

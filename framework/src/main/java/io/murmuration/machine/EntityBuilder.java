@@ -1,14 +1,28 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.IndexSpec;
+import io.murmuration.machine.internal.Kind;
+import io.murmuration.machine.internal.KindView;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.PageSource;
+import io.murmuration.machine.internal.TableSpec;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Builds a machine of {@link Entities}. Its options are those of {@link StateMachine.Builder}. Not thread-safe.
@@ -23,16 +37,26 @@ public final class EntityBuilder<E> {
     private final Function<Object, String> key;
     private final Map<Class<?>, Function<Object, String>> queryKeys = new HashMap<>();
     private final StateMachine.Builder<Entities<E>> machine;
+    private final Map<Class<?>, Fold<Entities<E>, Object, Object>> folds = new LinkedHashMap<>();
+
+    /** Creates the function of each query, given the name of this kind. */
+    private final Map<Class<?>, Function<String, BiFunction<Entities<E>, ?, ?>>> queries = new LinkedHashMap<>();
+
+    private final Map<Class<?>, Answer.Fold<?, ?, ?>> answers = new LinkedHashMap<>();
+    private final List<Class<?>> effects = new ArrayList<>();
+    private final List<TableSpec<?>> tables = new ArrayList<>();
+    private final List<IndexSpec<?, ?>> indices = new ArrayList<>();
+    private final List<Kind> others = new ArrayList<>();
+    private final Set<Class<?>> ownCommands = new HashSet<>();
+    private boolean hasOptions;
+    private int version;
 
     EntityBuilder(E initial, Class<?> commands, Function<Object, String> key) {
         this.initial = Objects.requireNonNull(initial, "The initial entity must not be null.");
         this.commands = commands;
         this.key = key;
-        this.machine = StateMachine.startingFrom(empty());
-    }
-
-    private Entities<E> empty() {
-        return EntityState.empty(new EntitySchema<>(initial, commands, key, queryKeys));
+        this.machine =
+                StateMachine.startingFrom(EntityState.empty(new EntitySchema<>(initial, commands, key, Map.of())));
     }
 
     /**
@@ -64,7 +88,112 @@ public final class EntityBuilder<E> {
      * @throws IllegalArgumentException if the class already has a fold, or is abstract
      */
     public <R, C extends Command<R>> EntityBuilder<E> on(Class<C> type, Fold<E, C, R> fold) {
-        machine.on(type, new EntityFold<>(fold));
+        return onRows(type, (entity, rows, command, meta) -> fold.apply(entity, command, meta));
+    }
+
+    /**
+     * Registers a fold like {@link #on}, which also reads and changes the rows of its entity.
+     *
+     * @param type the command's concrete class
+     * @param fold the fold
+     * @param <R> the type of the reply
+     * @param <C> the type of the command
+     * @return this builder
+     * @throws IllegalArgumentException if the class already has a fold, or is abstract
+     * @since 0.4.0
+     */
+    public <R, C extends Command<R>> EntityBuilder<E> onRows(Class<C> type, Rows.Fold<E, C, R> fold) {
+        addFold(type, new EntityFold<>(fold));
+        ownCommands.add(type);
+        return this;
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // a fold only receives its own commands and entities
+    private void addFold(Class<?> type, Fold<?, ?, ?> fold) {
+        machine.on((Class) type, (Fold) fold);
+        folds.put(type, (Fold) fold);
+    }
+
+    /**
+     * Lets entities of this kind {@linkplain Applied#request request} a command, and registers the fold of its answers.
+     *
+     * @param type the concrete class of a command of any kind
+     * @param fold the fold
+     * @param <R> the type of the command's reply
+     * @param <C> the type of the command
+     * @return this builder
+     * @throws IllegalArgumentException if this kind already has a fold for these answers
+     * @since 0.4.0
+     */
+    public <R, C extends Command<R>> EntityBuilder<E> onAnswer(Class<C> type, Answer.Fold<E, C, R> fold) {
+        require(
+                answers.putIfAbsent(type, Objects.requireNonNull(fold)) == null,
+                "The answer to " + type.getSimpleName() + " has a fold already; remove one of the two.");
+        return this;
+    }
+
+    /**
+     * Gives the entities of this kind a table. Keep it declared as long as it has rows.
+     *
+     * @param table the table
+     * @return this builder
+     * @since 0.4.0
+     */
+    public EntityBuilder<E> table(Table<?> table) {
+        tables.add((TableSpec<?>) Objects.requireNonNull(table));
+        return this;
+    }
+
+    /**
+     * Declares an index of this kind's entities, or of one of their tables. Once they exist, it needs
+     * {@link Index#addedIn}.
+     *
+     * @param index the index
+     * @return this builder
+     * @since 0.4.0
+     */
+    public EntityBuilder<E> index(Index<?, ?> index) {
+        indices.add((IndexSpec<?, ?>) Objects.requireNonNull(index));
+        return this;
+    }
+
+    /**
+     * Adds another kind of entity, with its own keys, commands, queries and tables. Its folds can send commands to all
+     * kinds.
+     *
+     * @param name 1 to 64 letters, digits, hyphens and underscores; it is stored, so it cannot be changed
+     * @param kind its declarations as they are now. Versions, limits and further kinds belong on this builder
+     * @return this builder
+     * @throws IllegalArgumentException if the name is invalid, a command has no fold, or one belongs to two kinds
+     * @since 0.4.0
+     */
+    public EntityBuilder<E> kind(String name, EntityBuilder<?> kind) {
+        Kinds.requireName("kind", name);
+        require(
+                !kind.hasOptions && kind.others.isEmpty(),
+                "The kind " + name + " has options or kinds of its own. They apply to the whole machine, so move"
+                        + " them to the builder of the first kind.");
+        var unused = kind.machine.covering(kind.commands);
+        others.add(kind.named(name));
+        kind.folds.forEach(this::addFold);
+        kind.queries.forEach((type, function) -> addAnswer(type, function.apply(name)));
+        queryKeys.putAll(kind.queryKeys);
+        kind.effects.forEach(machine::emitting);
+        return this;
+    }
+
+    private Kind named(String name) {
+        return new Kind(name, initial, commands, key, tables, indices, answers);
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // a function only receives its own queries and entities
+    private void addAnswer(Class<?> type, BiFunction<?, ?, ?> function) {
+        machine.answering((Class) type, (BiFunction) function);
+    }
+
+    private <Q, R> EntityBuilder<E> addQuery(Class<Q> type, Function<String, BiFunction<Entities<E>, Q, R>> ofKind) {
+        addAnswer(type, ofKind.apply(""));
+        queries.put(type, ofKind::apply);
         return this;
     }
 
@@ -81,12 +210,27 @@ public final class EntityBuilder<E> {
      */
     public <R, Q extends Query<R>> EntityBuilder<E> answering(
             Class<Q> type, Function<? super Q, String> key, BiFunction<E, Q, R> answer) {
-        machine.answering(
+        return answeringRows(type, key, (entity, rows, query) -> answer.apply(entity, query));
+    }
+
+    /**
+     * Registers a query like {@link #answering}, which also reads the rows of its entity.
+     *
+     * @param type the query's concrete class
+     * @param key names the entity
+     * @param answer a pure function
+     * @param <R> the type of the reply
+     * @param <Q> the type of the query
+     * @return this builder
+     * @throws IllegalArgumentException if the class already has a function, or is abstract
+     * @since 0.4.0
+     */
+    public <R, Q extends Query<R>> EntityBuilder<E> answeringRows(
+            Class<Q> type, Function<? super Q, String> key, Rows.Reader<E, Q, R> answer) {
+        this.<Q, R>addQuery(
                 type,
-                (state, query) -> answer.apply(
-                        ((EntityState<E>) state)
-                                .findOrInitial(Objects.requireNonNull(key.apply(query), "Its key is null.")),
-                        query));
+                kind -> (state, query) -> KindView.<E>of((EntityState<?>) state, kind)
+                        .answer(Objects.requireNonNull(key.apply(query), "Its key is null."), query, answer));
         queryKeys.put(type, query -> key.apply(type.cast(query)));
         return this;
     }
@@ -105,8 +249,26 @@ public final class EntityBuilder<E> {
      */
     public <R, Q extends Query<R>> EntityBuilder<E> paging(
             Class<Q> type, Function<? super Q, KeyRange> range, BiFunction<Page<E>, Q, R> answer) {
-        machine.answering(type, new PageQuery<>(range, answer));
-        return this;
+        return this.<Q, R>addQuery(
+                type, kind -> new PageQuery<Entities<E>, E, Q, R>(any -> PageSource.ofKind(kind), range, answer));
+    }
+
+    /**
+     * Registers a query that reads one page of an index, or of a whole table, across all entities and shards.
+     *
+     * @param type the query's concrete class
+     * @param range a pure function that selects the rows
+     * @param answer a pure function of the page
+     * @param <T> the type of a row
+     * @param <R> the type of the reply
+     * @param <Q> the type of the query
+     * @return this builder
+     * @throws IllegalArgumentException if the class already has a function, or is abstract
+     * @since 0.4.0
+     */
+    public <T, R, Q extends Query<R>> EntityBuilder<E> pagingRows(
+            Class<Q> type, Function<? super Q, RowRange<T>> range, BiFunction<RowPage<T>, Q, R> answer) {
+        return this.<Q, R>addQuery(type, kind -> PageQuery.ofRows(range, answer));
     }
 
     /**
@@ -118,6 +280,7 @@ public final class EntityBuilder<E> {
      */
     public EntityBuilder<E> emitting(Class<?> type) {
         machine.emitting(type);
+        effects.add(type);
         return this;
     }
 
@@ -129,7 +292,7 @@ public final class EntityBuilder<E> {
      * @return this builder
      */
     public EntityBuilder<E> limitingEffects(int count, long bytes) {
-        machine.limitingEffects(count, bytes);
+        options().limitingEffects(count, bytes);
         return this;
     }
 
@@ -141,7 +304,7 @@ public final class EntityBuilder<E> {
      * @return this builder
      */
     public EntityBuilder<E> retainingKeys(Duration time, long bytes) {
-        machine.retainingKeys(time, bytes);
+        options().retainingKeys(time, bytes);
         return this;
     }
 
@@ -153,7 +316,7 @@ public final class EntityBuilder<E> {
      * @since 0.4.0
      */
     public EntityBuilder<E> retainingKeys(Duration time) {
-        machine.retainingKeys(time);
+        options().retainingKeys(time);
         return this;
     }
 
@@ -164,7 +327,7 @@ public final class EntityBuilder<E> {
      * @since 0.4.0
      */
     public EntityBuilder<E> refusingKeysWhenFull() {
-        machine.refusingKeysWhenFull();
+        options().refusingKeysWhenFull();
         return this;
     }
 
@@ -175,7 +338,7 @@ public final class EntityBuilder<E> {
      * @return this builder
      */
     public EntityBuilder<E> rejectingOnException() {
-        machine.rejectingOnException();
+        options().rejectingOnException();
         return this;
     }
 
@@ -186,7 +349,8 @@ public final class EntityBuilder<E> {
      * @return this builder
      */
     public EntityBuilder<E> version(int highest) {
-        machine.version(highest);
+        options().version(highest);
+        version = highest;
         return this;
     }
 
@@ -199,7 +363,8 @@ public final class EntityBuilder<E> {
      * @return this builder
      */
     public EntityBuilder<E> version(int highest, MachineOptions.Upgrade migration) {
-        machine.version(highest, migration);
+        options().version(highest, migration);
+        version = highest;
         return this;
     }
 
@@ -210,7 +375,32 @@ public final class EntityBuilder<E> {
      * @throws IllegalArgumentException as described for {@link StateMachine.Builder#covering(Class)}
      */
     public StateMachine<Entities<E>> build() {
-        return machine.startingAt(empty()).covering(commands);
+        Kinds kinds =
+                new Kinds(Stream.concat(Stream.of(named("")), others.stream()).toList(), version);
+        List<Class<?>> families = new ArrayList<>();
+        kinds.all().forEach(kind -> families.add(kind.commands()));
+        folds.keySet()
+                .forEach(type -> require(
+                        ownCommands.contains(type) || !commands.isAssignableFrom(type),
+                        type.getSimpleName()
+                                + " belongs to two kinds. Give each kind its own sealed interface of commands."));
+        Class<?> all = others.isEmpty() && answers.isEmpty() ? commands : Command.class;
+        StateMachine.Builder<Entities<E>> whole =
+                machine.startingAt(EntityState.empty(new EntitySchema<>(initial, all, kinds, queryKeys)));
+        if (kinds.needMaintenance()) {
+            whole.on(Maintenance.class, Maintenance::fold);
+            families.add(Maintenance.class);
+        }
+        if (!kinds.requested().isEmpty()) {
+            kinds.requested()
+                    .forEach(type -> require(
+                            folds.containsKey(type),
+                            "No kind has a fold for " + type.getSimpleName()
+                                    + ", so it cannot be answered. Add its .kind(...)."));
+            AnswerFolds.addTo(whole, Map.copyOf(folds));
+            families.add(Carrier.class);
+        }
+        return whole.coveringAll(families);
     }
 
     /**
@@ -221,6 +411,18 @@ public final class EntityBuilder<E> {
      * @throws IllegalArgumentException as described for {@link StateMachine.Builder#covering(Class, Class)}
      */
     public StateMachine<Entities<E>> build(Class<?> queries) {
-        return machine.startingAt(empty()).covering(commands, queries);
+        machine.requireAnswers(queries);
+        return build();
+    }
+
+    private StateMachine.Builder<Entities<E>> options() {
+        hasOptions = true;
+        return machine;
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
     }
 }

@@ -1,5 +1,12 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.EntityRows;
+import io.murmuration.machine.internal.Kind;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.EntityTable;
@@ -9,60 +16,88 @@ import java.util.Objects;
 
 /** Applies the fold of one entity to the table. Replay depends on all of this, including the texts and timer keys. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-record EntityFold<E, C, R>(Fold<E, C, R> fold) implements Fold<Entities<E>, C, R> {
+record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>, C, R> {
     private static final String KEY_RULE = " must have 1 to " + Keys.LENGTH_MAX + " characters of valid Unicode.";
 
     @Override
-    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the table holds what the folds have returned
     public Applied<Entities<E>, R> apply(Entities<E> entities, C command, Meta meta) {
         EntityState<E> state = (EntityState<E>) entities;
+        String key = state.schema().keyOf(Objects.requireNonNull(command));
+        return key == null
+                ? Applied.rejected(state, "The key of an entity" + KEY_RULE)
+                : apply(state, Objects.requireNonNull(Kinds.of(state.schema()).ofCommand(command)), key, command, meta);
+    }
+
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the table holds what the folds have returned
+    Applied<Entities<E>, R> apply(EntityState<E> state, Kind kind, String key, C command, Meta meta) {
         EntitySchema<E> schema = state.schema();
-        String key = schema.keyOf(Objects.requireNonNull(command));
-        if (key == null) {
-            return Applied.rejected(state, "The key of an entity" + KEY_RULE);
-        }
-
-        EntityTable.Slot slot = state.table().slot(key);
+        Kinds kinds = Kinds.of(schema);
+        EntityTable.Slot slot = kind.slot(state.table(), key);
         Object stored = slot.entity();
-        E before = (E) (stored != null ? stored : state.table().copyOf(schema.initial()));
-        boolean shared = before == schema.initial() && stored == null;
-        int hash = shared ? before.hashCode() : 0;
-        Applied<E, R> result = Objects.requireNonNull(
-                fold.apply(before, command, meta),
-                () -> "The fold for " + command.getClass().getSimpleName() + " returned null.");
+        E before = (E) (stored != null ? stored : state.table().copyOf(kind.initial()));
+        EntityRows rows = new EntityRows(kinds, kind, key, state.table(), meta);
+        Applied<E, R> result = run(before, before == kind.initial() && stored == null, rows, command, meta);
+        for (Action action : result.actions()) {
+            // Its receiver would reject it after this entity has changed, and nobody would be told.
+            if (action instanceof Action.Emit emit
+                    && kinds.ofCommand(Request.unwrap(emit.effect())) != null
+                    && schema.keyOf(emit.effect()) == null) {
+                String reason = "The key of the receiving entity" + KEY_RULE;
+                if (command instanceof Response<?, ?>) {
+                    throw Refusals.of(reason); // keeps the answer pending
+                }
+                return Applied.rejected(state, reason);
+            }
+        }
+        if (result.reason() != null) {
+            rows.rollBack();
+        }
+        boolean staysAbsent =
+                stored == null && !rows.hasPut() && state.table().isUnchanged(kind.initial(), result.state());
+        boolean deleted = result.actions().contains(new Action.Delete());
+        List<Action> actions =
+                result.actions().isEmpty() ? List.of() : scoped(result.actions(), key, kind, kinds, rows, meta);
+        if (deleted && rows.deleteAll()) {
+            actions.add(Maintenance.SWEEP.timer());
+        }
+        E after = staysAbsent || deleted ? null : result.state();
+        rows.reindexEntity(after, meta.version());
+        EntityTable.Slot current = rows.table() == state.table() ? slot : kind.slot(rows.table(), key);
+        return new Applied<>(
+                state.with(current.with(after, meta.index())),
+                result.reply(),
+                result.reason(),
+                result.rejection(),
+                actions);
+    }
 
+    private Applied<E, R> run(E before, boolean shared, EntityRows rows, C command, Meta meta) {
+        int hash = shared ? before.hashCode() : 0;
+        Applied<E, R> result;
+        try {
+            result = fold.apply(before, rows, command, meta);
+        } finally {
+            rows.requireIntact();
+        }
+        Objects.requireNonNull(
+                result, () -> "The fold for " + command.getClass().getSimpleName() + " returned null.");
         if (shared && hash != before.hashCode()) {
             throw new IllegalStateException("The fold for " + command.getClass().getSimpleName()
                     + " has modified the initial entity, which all keys share. Return a new entity instead.");
         }
-
-        for (Action action : result.actions()) {
-            // Its receiver would reject it after this entity has changed, and nobody would be told.
-            if (action instanceof Action.Emit emit
-                    && schema.commands().isInstance(emit.effect())
-                    && schema.keyOf(emit.effect()) == null) {
-                return Applied.rejected(state, "The key of the receiving entity" + KEY_RULE);
-            }
-        }
-
-        E after = result.state();
-        boolean staysAbsent = stored == null && state.table().isUnchanged(schema.initial(), after);
-        boolean deleted = result.actions().contains(new Action.Delete());
-        return new Applied<>(
-                state.with(slot.with(staysAbsent || deleted ? null : after, meta.index())),
-                result.reply(),
-                result.reason(),
-                result.rejection(),
-                result.actions().isEmpty() ? List.of() : scoped(result.actions(), key, schema));
+        return result;
     }
 
-    private static List<Action> scoped(List<Action> actions, String key, EntitySchema<?> schema) {
-        String prefix = key.replace("%", "%25").replace("/", "%2F") + "/";
+    private static List<Action> scoped(
+            List<Action> actions, String key, Kind kind, Kinds kinds, EntityRows rows, Meta meta) {
+        String own = key.replace("%", "%25").replace("/", "%2F") + "/";
+        String prefix = kind.name().isEmpty() ? own : "/" + kind.name() + "/" + own;
         List<Action> scoped = new ArrayList<>(actions.size());
         for (Action action : actions) {
             if (action instanceof Action.Schedule timer) {
                 // In a sharded service, a timer fires in the shard that has scheduled it.
-                if (schema.commands().isInstance(timer.command()) && !key.equals(schema.keyOf(timer.command()))) {
+                Kind target = kinds.ofCommand(timer.command());
+                if (target != null && !(target.equals(kind) && key.equals(kinds.apply(timer.command())))) {
                     throw new IllegalArgumentException("The timer " + timer.key() + " of entity " + key
                             + " has a command for another entity. Schedule one for this entity, and emit it from"
                             + " there.");
@@ -70,6 +105,12 @@ record EntityFold<E, C, R>(Fold<E, C, R> fold) implements Fold<Entities<E>, C, R
                 scoped.add(new Action.Schedule(prefix + timer.key(), timer.delay(), timer.command()));
             } else if (action instanceof Action.Cancel) {
                 scoped.add(new Action.Cancel(prefix + action.key()));
+            } else if (action instanceof Action.Emit emit && emit.effect() instanceof Request<?> asked) {
+                var unused = kind.answerFold(asked.commandType());
+                Request<?> request =
+                        new Request<>(meta.id(scoped.size()), kind.name(), key, emit.key(), asked.command());
+                rows.await(request);
+                scoped.add(new Action.Emit(emit.key(), request));
             } else if (action instanceof Action.Emit) {
                 scoped.add(action);
             }

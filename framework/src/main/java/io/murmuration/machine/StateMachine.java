@@ -1,6 +1,7 @@
 package io.murmuration.machine;
 
 import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.MachineSpi;
 import io.murmuration.machine.spi.Relayed;
@@ -170,14 +171,17 @@ public final class StateMachine<S> {
         return result;
     }
 
-    private void requireDeclared(Class<?> command, Applied<S, ?> result) {
-        Object rejection = result.rejection();
+    static void requireDeclaredRejection(Class<?> command, @Nullable Object rejection) {
         Class<?> declared = rejection == null ? null : TypeArguments.of(command, Rejects.class);
         if (rejection != null && (declared == null || !declared.isInstance(rejection))) {
             String value = name(typeOf(rejection));
             throw new IllegalArgumentException("The fold for " + name(command) + " rejected it with a " + value
                     + ", which it does not declare. Let it implement Rejects<" + value + ">.");
         }
+    }
+
+    private void requireDeclared(Class<?> command, Applied<S, ?> result) {
+        requireDeclaredRejection(command, result.rejection());
         for (Action action : result.actions()) {
             if (action instanceof Action.Delete) {
                 throw new IllegalArgumentException("The fold for " + name(command) + " calls delete(), which needs a"
@@ -188,6 +192,10 @@ public final class StateMachine<S> {
             }
             if (action instanceof Action.Emit emit && !options.effects().contains(typeOf(emit.effect()))) {
                 Class<?> effect = typeOf(emit.effect());
+                if (effect == Request.class) {
+                    throw new IllegalArgumentException(
+                            "The fold for " + name(command) + " calls request(), which needs a machine of Entities.");
+                }
                 throw new IllegalArgumentException("The effect " + name(effect) + " is not declared; add .emitting("
                         + effect.getSimpleName() + ".class).");
             }
@@ -383,9 +391,21 @@ public final class StateMachine<S> {
             this.initial = initial;
         }
 
+        /** A copy with another initial state. */
         Builder<S> startingAt(S state) {
-            initial = state;
-            return this;
+            Builder<S> copy = new Builder<>(state);
+            copy.folds.putAll(folds);
+            copy.answers.putAll(answers);
+            copy.effects.addAll(effects);
+            copy.relayed.addAll(relayed);
+            copy.rejectsOnException = rejectsOnException;
+            copy.backlog = backlog;
+            copy.retention = retention;
+            copy.limitsKeyBytes = limitsKeyBytes;
+            copy.refusesKeys = refusesKeys;
+            copy.version = version;
+            copy.upgrade = upgrade;
+            return copy;
         }
 
         /**
@@ -610,6 +630,11 @@ public final class StateMachine<S> {
          * @throws IllegalArgumentException as described for {@link #covering(Class)}, for both commands and queries
          */
         public StateMachine<S> covering(Class<?> commands, Class<?> queries) {
+            requireAnswers(queries);
+            return covering(commands);
+        }
+
+        void requireAnswers(Class<?> queries) {
             Set<Class<?>> permitted = new LinkedHashSet<>();
             collect(queries, permitted, "query");
             for (Class<?> query : permitted) {
@@ -623,7 +648,6 @@ public final class StateMachine<S> {
                             name(query) + " has an answer but does not belong to " + name(queries) + ".");
                 }
             }
-            return covering(commands);
         }
 
         /**

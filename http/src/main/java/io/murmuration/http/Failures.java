@@ -6,6 +6,7 @@ import io.murmuration.http.Problem.Code;
 import io.murmuration.http.Problem.Outcome;
 import io.murmuration.http.json.InvalidInput;
 import io.murmuration.http.json.StrictJson;
+import io.murmuration.machine.internal.Refusals;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -119,6 +120,11 @@ final class Failures {
             long seconds = Math.max(1, (overloaded.retryAfter().toMillis() + 999) / 1000);
             return retry(Code.OVERLOADED, outcome, "The service is overloaded.")
                     .withHeader(Problem.RETRY_AFTER, String.valueOf(seconds));
+        } else if (isRefusedQuery(failure, Refusals.INDEX_NOT_READY)) {
+            warn(source, failure);
+            return retry(Code.UNAVAILABLE, outcome, "An index that this query needs is being built.");
+        } else if (isRefusedQuery(failure, Refusals.INVALID_RANGE) && outcome != Outcome.APPLIED) {
+            return Problem.of(Code.INVALID, Refusals.INVALID_RANGE + " Check its bounds, its limit and its position.");
         } else if (failure instanceof NotAppliedException.QueryFailed || (wrongRequest && outcome == Outcome.APPLIED)) {
             warn(source, failure);
             return Problem.of(Code.FAILED, outcome, "The query failed." + SEE_LOG);
@@ -132,6 +138,11 @@ final class Failures {
             return retry(Code.UNAVAILABLE, outcome, "This node does not serve the request now.");
         }
         return retry(Code.UNAVAILABLE, outcome, "No leader answered in time.");
+    }
+
+    private static boolean isRefusedQuery(NotAppliedException failure, String code) {
+        return failure instanceof NotAppliedException.QueryFailed
+                && String.valueOf(failure.getMessage()).contains(code);
     }
 
     private static Problem retry(Code code, Outcome outcome, String cause) {

@@ -32,6 +32,12 @@ final class EmptyRanges {
             return range == null ? null : range.getValue();
         }
 
+        /** The start of the range that contains the keys just below this one, or null if there is none. */
+        byte @Nullable [] startBelow(byte[] key) {
+            Map.Entry<byte[], byte[]> range = known.lowerEntry(key);
+            return range != null && Arrays.compareUnsigned(key, range.getValue()) <= 0 ? range.getKey() : null;
+        }
+
         /** Records a range, unless a write may have filled it since the iterator was created. */
         void foundEmpty(byte[] from, byte[] until) {
             synchronized (EmptyRanges.this) {

@@ -7,15 +7,13 @@ import io.murmuration.core.model.table.TableFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -27,7 +25,7 @@ final class RocksDatabase implements TableEngine.Database {
 
     private final RocksDB db;
     private final OpenFiles files;
-    private final long slowStepNanos;
+    final long slowStepNanos;
     private final EmptyRanges empty = new EmptyRanges();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
@@ -74,60 +72,32 @@ final class RocksDatabase implements TableEngine.Database {
     @Override
     public RowCursor cursor(byte[] from) {
         synchronized (empty) {
-            return new Cursor(from.length == 0 ? db.newIterator(scanning) : db.newIterator(), empty.view(), from);
+            return new RocksCursor(
+                    this,
+                    from.length == 0 ? db.newIterator(scanning) : db.newIterator(),
+                    empty.view(),
+                    from,
+                    FAR_END,
+                    false,
+                    List.of());
         }
     }
 
-    private final class Cursor implements RowCursor {
-        private final RocksIterator iterator;
-        private final EmptyRanges.View ranges;
-        private boolean begun;
-
-        /** The lowest key that the next row can have. */
-        private byte[] position;
-
-        Cursor(RocksIterator iterator, EmptyRanges.View ranges, byte[] from) {
-            this.iterator = iterator;
-            this.ranges = ranges;
-            this.position = from;
-        }
-
-        @Override
-        public @Nullable Row next() {
-            long start = System.nanoTime();
-            byte[] key = advance();
-            if (System.nanoTime() - start >= slowStepNanos) {
-                ranges.foundEmpty(position, key == null ? FAR_END : key);
-            }
-            if (key == null) {
-                return null;
-            }
-            position = Arrays.copyOf(key, key.length + 1);
-            return new Row(key, iterator.value());
-        }
-
-        private byte @Nullable [] advance() {
-            byte[] end = ranges.endOf(position);
-            if (end != null || !begun) {
-                iterator.seek(end == null ? position : end);
-                begun = true;
-            } else if (iterator.isValid()) {
-                iterator.next();
-            }
-            if (iterator.isValid()) {
-                return iterator.key();
-            }
-            try {
-                iterator.status();
-                return null;
-            } catch (RocksDBException e) {
-                throw readFailure(e);
-            }
-        }
-
-        @Override
-        public void close() {
-            iterator.close();
+    @Override
+    public RowCursor range(byte[] from, byte[] until, boolean descending) {
+        Slice lower = new Slice(from);
+        Slice upper = new Slice(until);
+        // The bounds keep RocksDB from stepping over deleted keys beyond them.
+        ReadOptions bounded = new ReadOptions().setIterateLowerBound(lower).setIterateUpperBound(upper);
+        synchronized (empty) {
+            return new RocksCursor(
+                    this,
+                    db.newIterator(bounded),
+                    empty.view(),
+                    from,
+                    until,
+                    descending,
+                    List.of(bounded, lower, upper));
         }
     }
 

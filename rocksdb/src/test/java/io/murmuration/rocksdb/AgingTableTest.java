@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeSet;
@@ -110,8 +111,13 @@ final class AgingTableTest {
         for (int step = 0; step < 3_000; step++) {
             int from = random.nextInt(-5, 400);
             int count = random.nextInt(1, 30);
-            List<Integer> expected = model.tailSet(from).stream().limit(count).toList();
-            RowCursor cursor = table.cursor(key(from));
+            int until = from + random.nextInt(1, 40);
+            boolean bounded = from >= 0 && random.nextBoolean();
+            boolean descending = bounded && random.nextBoolean();
+            NavigableSet<Integer> range = bounded ? model.subSet(from, true, until, false) : model.tailSet(from, true);
+            List<Integer> expected = (descending ? range.descendingSet() : range)
+                    .stream().limit(count).toList();
+            RowCursor cursor = bounded ? table.range(key(from), key(until), descending) : table.cursor(key(from));
             if (random.nextBoolean()) {
                 int number = random.nextInt(-5, 400);
                 boolean present = !model.remove(number) && model.add(number);

@@ -8,6 +8,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
 import java.util.HashMap;
@@ -93,10 +94,15 @@ public final class ShardedGroup<S> {
         Objects.requireNonNull(key);
         Map<Class<?>, Function<Object, String>> keys = new HashMap<>();
         for (Class<?> type : machine.commands()) {
+            if (type == Maintenance.class) {
+                continue; // only timers apply it
+            }
             require(
                     commands.isAssignableFrom(type),
                     "The command " + type.getSimpleName() + " does not belong to " + commands.getSimpleName()
-                            + "; pass the sealed interface of all commands.");
+                            + (machine.options().entities()
+                                    ? "; for entities, use ShardedGroup.of(name, machine, settings)."
+                                    : "; pass the sealed interface of all commands."));
             keys.put(type, command -> key.apply(commands.cast(command)));
         }
         return new ShardedGroup<>(Group.of(name, machine), commands, keys, settings, null);
@@ -267,7 +273,7 @@ public final class ShardedGroup<S> {
         return group.machine();
     }
 
-    /** {@return the sealed interface of all commands} */
+    /** {@return the sealed interface of all commands, or {@code Command} for entities with kinds or answers} */
     public Class<?> commands() {
         return commands;
     }

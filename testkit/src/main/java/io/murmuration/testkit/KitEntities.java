@@ -7,10 +7,13 @@ import io.murmuration.machine.Fold;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.InheritedLimits;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardMachine;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,17 +25,21 @@ import java.util.function.BiFunction;
 final class KitEntities {
     private KitEntities() {}
 
-    /** The entities of a state, in the order of their keys; none if it is another kind of state. */
+    /** The entities and rows of a state, in the order of their keys; none if it is another kind of state. */
     static Map<String, Object> of(Object state) {
         Map<String, Object> all = new LinkedHashMap<>();
         EntityState<?> entities = EntityState.in(state);
         if (entities != null) {
-            entities.table().scan("", (key, entity, bytes) -> {
-                all.put(key, entity.get());
-                return true;
-            });
+            valuesOf(entities).forEach(cell -> all.put(CellKeys.describe(cell.key()), cell.value()));
         }
         return all;
+    }
+
+    static List<Cells.Cell> valuesOf(EntityState<?> state) {
+        List<Cells.Cell> values = new ArrayList<>();
+        ((Cells) state.table())
+                .scan(new byte[0], CellKeys.end(), false, cell -> CellKeys.holdsValue(cell.key()) && values.add(cell));
+        return values;
     }
 
     /** One state with the entities of all shards, whose pages are those that the service returns. */

@@ -1,8 +1,13 @@
 package io.murmuration.testkit;
 
 import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.Answer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.Response;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +31,14 @@ record KitOutcome(
     }
 
     static KitOutcome folded(Command<?> command, Applied<?, ?> result) {
+        if (command instanceof Request<?> request) {
+            Action.Emit last =
+                    (Action.Emit) result.actions().get(result.actions().size() - 1);
+            Answer<?> answer = ((Response<?, ?>) last.effect()).answer();
+            return folded(
+                    (Command<?>) request.command(),
+                    new Applied<>(result.state(), answer.reply(), result.reason(), answer.rejection(), List.of()));
+        }
         return result.reason() == null
                 ? new KitOutcome(command, Kind.REPLIED, result.reply(), null)
                 : new KitOutcome(command, Kind.REJECTED, result.rejection(), result.reason());

@@ -1,5 +1,6 @@
 package io.murmuration.testkit;
 
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.spi.EntityState;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
@@ -67,10 +68,11 @@ public final class Reordered {
 
     private static Object entities(EntityState<?> state) {
         EntityState<?> result = state;
-        for (Map.Entry<String, Object> each : KitEntities.of(state).entrySet()) {
-            Object other = of(each.getValue());
-            if (other != each.getValue()) {
-                result = result.with(result.table().slot(each.getKey()).with(other, 1));
+        for (Cells.Cell each : KitEntities.valuesOf(state)) {
+            Object value = each.value();
+            Object other = of(value);
+            if (other != value) {
+                result = result.with(((Cells) result.table()).with(each, other, 1));
             }
         }
         return result;

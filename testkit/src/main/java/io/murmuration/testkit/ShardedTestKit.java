@@ -3,6 +3,7 @@ package io.murmuration.testkit;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.Request;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardMachine;
 import io.murmuration.testkit.StateMachineTestKit.Then;
@@ -88,13 +89,13 @@ public final class ShardedTestKit<S> {
     public <R> ShardedTestKit<S> whenDelivered(Command<R> sent, Consumer<Then<S, R>> checks) {
         List<Sent> all = sent();
         Sent next = all.stream()
-                .filter(each -> each.command().equals(sent) && isFirstOfItsKey(each))
+                .filter(each -> Request.unwrap(each.command()).equals(sent) && isFirstOfItsKey(each))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(sent
                         + (pending().contains(sent)
                                 ? " must wait for an earlier effect with its key."
                                 : " was not sent, or is delivered already. Pending: " + pending() + ".")));
-        return deliver(next, sent, checks);
+        return deliver(next, checks);
     }
 
     /**
@@ -115,11 +116,13 @@ public final class ShardedTestKit<S> {
                 throw new AssertionError("After " + DELIVERIES_MAX + " deliveries, " + next.command()
                         + " is still pending. End the chain, or deliver single commands with whenDelivered.");
             }
-            kit = kit.deliver(next, next.command(), then -> {});
+            kit = kit.deliver(next, then -> {});
         }
     }
 
-    private <R> ShardedTestKit<S> deliver(Sent sent, Command<R> command, Consumer<Then<S, R>> checks) {
+    @SuppressWarnings("unchecked") // the outcome of a request is that of its command
+    private <R> ShardedTestKit<S> deliver(Sent sent, Consumer<Then<S, R>> checks) {
+        Command<R> command = (Command<R>) sent.command();
         return on(sent.sender(), shard -> shard.completed(sent.effectKey()).and())
                 .on(service.shardOf(command), shard -> {
                     Then<S, R> then = shard.received(command).thenFolded();
@@ -176,9 +179,11 @@ public final class ShardedTestKit<S> {
         return shards.stream().map(StateMachineTestKit::state).toList();
     }
 
-    /** {@return the sent commands that are not delivered yet} */
+    /** {@return the sent and requested commands, and the answers, that are not delivered yet} */
     public List<Command<?>> pending() {
-        return sent().stream().<Command<?>>map(Sent::command).toList();
+        return sent().stream()
+                .<Command<?>>map(sent -> (Command<?>) Request.unwrap(sent.command()))
+                .toList();
     }
 
     private List<Sent> sent() {

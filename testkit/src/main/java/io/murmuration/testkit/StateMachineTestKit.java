@@ -10,6 +10,8 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CombinedKeys;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
@@ -644,9 +646,16 @@ public final class StateMachineTestKit<S> {
                 throw new IllegalArgumentException(
                         "Each entity has its own timers. Name this one as \"ENTITY/" + key + "\".");
             }
-            return kit.timers().stream()
+            List<PendingTimer> exact = kit.timers().stream()
                     .filter(timer -> timer.key().equals(key))
                     .toList();
+            // Without its kind, a key also names the timers of other kinds, so that thenNoTimer cannot miss one.
+            return exact.isEmpty() && kit.machine.options().entities()
+                    ? kit.timers().stream()
+                            .filter(timer ->
+                                    timer.key().replaceFirst("^/[^/]+/", "").equals(key))
+                            .toList()
+                    : exact;
         }
 
         /**
@@ -678,7 +687,9 @@ public final class StateMachineTestKit<S> {
          */
         public Then<S, R> thenEmitted(Object... effects) {
             return requireEqual(
-                    "the emitted effects", List.of(effects), values(effect -> effect.index() >= firstIndex));
+                    "the emitted effects",
+                    List.of(effects),
+                    values(effect -> effect.index() >= firstIndex && !(effect.value() instanceof Response<?, ?>)));
         }
 
         /**
@@ -700,7 +711,7 @@ public final class StateMachineTestKit<S> {
         private List<Object> values(Predicate<PendingEffect> wanted) {
             return kit.effects().stream()
                     .filter(wanted)
-                    .map(PendingEffect::value)
+                    .map(effect -> Request.unwrap(effect.value()))
                     .toList();
         }
 

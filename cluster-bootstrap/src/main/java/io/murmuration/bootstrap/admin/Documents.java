@@ -79,6 +79,12 @@ final class Documents {
         ObjectNode json = object().put("storage", table.storage())
                 .put("count", table.entities())
                 .put("bytes", table.encodedBytes());
+        table.building()
+                .forEach(index -> json.withArray("building")
+                        .addObject()
+                        .put("index", index.index())
+                        .put("done", index.done())
+                        .put("total", index.total()));
         if (table.onDisk()) {
             json.put("diskBytes", table.diskBytes())
                     .put("unwrittenBytes", table.unwrittenBytes())

@@ -49,7 +49,7 @@ public abstract class RemoteCommand implements Callable<Integer> {
     @Mixin
     public final Output output = new Output();
 
-    private final long began = System.nanoTime();
+    private long began = System.nanoTime();
     private String lastProgress = "";
     private Duration lastProgressAt = Duration.ZERO;
 
@@ -108,6 +108,12 @@ public abstract class RemoteCommand implements Callable<Integer> {
                     + "\" is invalid; a name has 1 to 64 letters, digits, hyphens and underscores.");
         }
         return Optional.ofNullable(group);
+    }
+
+    /** Turns to one group of a service, which gets the whole timeout. */
+    protected final void continueWith(String name) {
+        group = name;
+        began = System.nanoTime();
     }
 
     /** Such a name needs no escaping in a URL. */

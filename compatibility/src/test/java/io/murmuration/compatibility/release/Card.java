@@ -6,6 +6,7 @@ import io.murmuration.Group;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
@@ -75,6 +76,10 @@ record Card(long balance, List<String> notes) {
     }
 
     private static StateMachine<Entities<Card>> machine() {
+        return builder().build(All.class);
+    }
+
+    static EntityBuilder<Card> builder() {
         return Entities.startingFrom(new Card(0, List.of()), Change.class, Change::card)
                 .on(
                         Book.class,
@@ -93,8 +98,7 @@ record Card(long balance, List<String> notes) {
                 .on(Close.class, (card, close, meta) -> Applied.of(card).delete())
                 .paging(All.class, all -> KeyRange.all().limitedTo(1_000), (page, all) -> page)
                 .emitting(Notice.class)
-                .emitting(Book.class)
-                .build(All.class);
+                .emitting(Book.class);
     }
 
     private Applied<Card, Receipt> book(String note, long amount, Meta meta) {

@@ -15,6 +15,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.spi.Relayed;
 import java.time.Instant;
 import java.util.Map;
@@ -206,7 +207,9 @@ public final class EffectRunner {
     @SuppressWarnings("unchecked") // a handler is registered under the class of its effects
     private EffectHandler<Object> handlerOf(Object effect) {
         for (Map.Entry<Class<?>, EffectHandler<?>> each : group.handlers().entrySet()) {
-            if (each.getKey().isInstance(effect)) {
+            // A handler of a supertype such as Record must not take requests and answers.
+            if (each.getKey().isInstance(effect)
+                    && (!(effect instanceof Carrier<?>) || each.getKey() == effect.getClass())) {
                 return (EffectHandler<Object>) each.getValue();
             }
         }

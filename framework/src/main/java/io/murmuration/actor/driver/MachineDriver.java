@@ -31,6 +31,7 @@ import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Remedy;
+import io.murmuration.machine.internal.IndexProgress;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -187,9 +188,17 @@ public final class MachineDriver implements Port {
                 core.hasState(),
                 core.isPaused(),
                 leading.view(),
-                table == null ? null : TableView.of(table, cache, scan.sentence()),
+                table == null ? null : TableView.of(table, cache, scan.sentence(), indicesBeingBuilt()),
                 unreadable,
                 memory.view());
+    }
+
+    private List<IndexProgress> indicesBeingBuilt() {
+        try {
+            return IndexProgress.of(core.state());
+        } catch (TableFailed notedByTheTable) {
+            return List.of();
+        }
     }
 
     public LeaderCounts counts() {

@@ -1,15 +1,17 @@
 package io.murmuration.actor.gateway;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.spi.EntityState;
-import io.murmuration.machine.spi.EntityTable;
 import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a read function gets in place of a table of entities, which may exceed the heap and changes below its reader.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-record UnreadableTable(String group, long size) implements EntityTable {
+record UnreadableTable(String group, long size) implements Cells {
     /** Returns a state whose entities, if any, can be counted but not read. */
     @SuppressWarnings("unchecked") // only the table changes
     static <S> S in(S state, String group) {
@@ -32,6 +34,21 @@ record UnreadableTable(String group, long size) implements EntityTable {
 
     @Override
     public void scan(String from, Visitor visitor) {
+        throw refusal(group);
+    }
+
+    @Override
+    public Cell cell(byte[] key) {
+        throw refusal(group);
+    }
+
+    @Override
+    public Cells with(Cell cell, @Nullable Object value, long index) {
+        throw refusal(group);
+    }
+
+    @Override
+    public @Nullable Cell scan(byte[] from, byte[] until, boolean descending, Predicate<Cell> continues) {
         throw refusal(group);
     }
 }

@@ -2,6 +2,7 @@ package io.murmuration.actor.status;
 
 import io.murmuration.actor.TableView;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The sentences about a table of entities. Those that extend another begin with a space, or are empty. */
@@ -11,9 +12,15 @@ final class TableExplainer {
 
     /** Extends the summary. */
     static String size(@Nullable TableView table) {
-        if (table == null) {
-            return "";
-        }
+        return table == null
+                ? ""
+                : contents(table)
+                        + table.building().stream()
+                                .map(index -> " " + index.sentence())
+                                .collect(Collectors.joining());
+    }
+
+    private static String contents(TableView table) {
         String size = String.format(
                 Locale.ROOT,
                 " Its table %s holds %,d %s in %,d bytes",

@@ -66,8 +66,17 @@ final class OpenTable implements TableFiles.Table {
 
     @Override
     public RowCursor cursor(byte[] from) {
+        return guarded(() -> database.cursor(from));
+    }
+
+    @Override
+    public RowCursor range(byte[] from, byte[] until, boolean descending) {
+        return guarded(() -> database.range(from, until, descending));
+    }
+
+    private RowCursor guarded(Supplier<RowCursor> opening) {
         return whileOpen(() -> {
-            RowCursor rows = database.cursor(from);
+            RowCursor rows = opening.get();
             cursors.add(rows);
             return new Guarded(rows);
         });

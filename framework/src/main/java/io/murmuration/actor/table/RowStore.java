@@ -16,6 +16,9 @@ public interface RowStore extends AutoCloseable {
     /** Returns the rows from a key on, as they are now. It must not read the disk before its first row. */
     RowCursor cursor(byte[] from);
 
+    /** Like {@link #cursor}, for the rows before a higher key, in either order. */
+    RowCursor range(byte[] from, byte[] until, boolean descending);
+
     /** Adds, replaces and deletes rows, which are in ascending order. */
     void write(List<Row> rows);
 

@@ -11,6 +11,8 @@ import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.table.TableReader;
 import io.murmuration.core.model.table.TableWriter;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +78,8 @@ public final class TableSnapshots implements AutoCloseable {
         this.files = files;
         this.sources = new Sources(files);
         this.entities = Objects.requireNonNull(EntityState.in(settings.initial()));
-        this.empty = RowTable.empty(settings.codec(), entities.schema().initial());
+        this.empty =
+                RowTable.empty(settings.codec(), Kinds.of(entities.schema()).initials());
         this.share = settings.disk() == null ? null : settings.disk().join();
     }
 
@@ -205,6 +208,11 @@ public final class TableSnapshots implements AutoCloseable {
     }
 
     private Image<?> completed(Image<?> head, RowTable table) {
+        try {
+            Kinds.of(entities.schema()).requireDeclared(table);
+        } catch (EntityRefused undeclared) {
+            throw new Codec.CodecException(String.valueOf(undeclared.getMessage()), undeclared);
+        }
         return head.withState(EntityState.rewrapped(head.state(), entities.with(table)));
     }
 

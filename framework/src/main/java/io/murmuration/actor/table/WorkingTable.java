@@ -9,6 +9,7 @@ import io.murmuration.core.model.table.TableFailed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -129,11 +130,20 @@ final class WorkingTable implements Backing {
 
     @Override
     public RowCursor cursor(byte[] from) {
+        return watchedCursor(open -> open.cursor(from));
+    }
+
+    @Override
+    public RowCursor range(byte[] from, byte[] until, boolean descending) {
+        return watchedCursor(open -> open.range(from, until, descending));
+    }
+
+    private RowCursor watchedCursor(Function<RowStore, RowCursor> opening) {
         TableFiles.Table open = table;
         if (open == null) {
             return RowCursor.EMPTY;
         }
-        RowCursor rows = AppliedIndex.hiddenIn(watched(() -> open.cursor(from)));
+        RowCursor rows = AppliedIndex.hiddenIn(watched(() -> opening.apply(open)));
         return new RowCursor() {
             @Override
             public @Nullable Row next() {

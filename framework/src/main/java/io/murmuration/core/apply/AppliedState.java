@@ -28,12 +28,17 @@ import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.EntityRows;
+import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -367,7 +372,7 @@ public final class AppliedState<S> {
         Outcome outcome = sessions.answered(proposed);
         Intervention intervention = outcome == null ? Intervention.of(proposed.command()) : null;
         if (intervention != null) {
-            outcome = new Outcome(proposed.sequence(), id.index(), Interventions.apply(intervention, managed));
+            outcome = new Outcome(proposed.sequence(), id.index(), Interventions.apply(intervention, managed, now));
             chain.add(id, now, Kind.carriedOut(outcome.reply()), 0);
             sessions.remember(proposed.session(), outcome);
         } else if (outcome == null) {
@@ -463,7 +468,10 @@ public final class AppliedState<S> {
             reuse(id, now, known, null, () -> managed.timers.cancel(timer.key()));
             fired++;
         } else if (aborted == null) {
-            Folded<S> folded = admitted(timer, folded(id, now, timer.command()));
+            Folded<S> folded = admitted(timer, folded(id, now, commandOf(id, timer)));
+            if (growth != null && folded.command() == Maintenance.INDEX) {
+                growth.admit(this, folded.command(), folded.result().state(), folded.actions());
+            }
             commit(id, now, folded, null, () -> managed.timers.cancel(timer.key()));
             fired++;
         } else {
@@ -474,6 +482,19 @@ public final class AppliedState<S> {
             chain.add(id, now, Kind.ABORTED, 0);
         }
         count(payload, timer != null);
+    }
+
+    private Encoded commandOf(EntryId id, ManagedState.Timer timer) {
+        try {
+            return DiscardedRequests.commandOf(timer, codec);
+        } catch (Codec.CodecException unreadable) {
+            throw new FoldFailed(
+                    group,
+                    id.index(),
+                    timer.command().manifest(),
+                    "could not be decoded",
+                    Refusals.of(String.valueOf(unreadable.getMessage()), unreadable));
+        }
     }
 
     private void hold(EntryId id, LogTime now, Payload.Held held) {
@@ -531,6 +552,13 @@ public final class AppliedState<S> {
             adopt(id, now, folded);
             managed.perform(folded.actions(), folded.meta(), chain, members.featureLevel());
         }
+        boolean activates = managed.version > from || members.featureLevel() < FeatureLevel.CHECKED_REPLAY;
+        if (activates
+                && next.featureLevel() >= FeatureLevel.CHECKED_REPLAY
+                && Maintenance.changesIndices(state, managed.version)) {
+            managed.timers.schedule(
+                    Maintenance.INDEX.timer().key(), now.elapsedMillis(), codec.encode(Maintenance.INDEX));
+        }
         members = next;
     }
 
@@ -542,6 +570,11 @@ public final class AppliedState<S> {
             if (failure.getCause() instanceof EntityRefused refused && refused.isElsewhere()) {
                 return null;
             }
+            if (Refusals.isOfInput(failure.getCause())) {
+                // An activation cannot be refused, but a timer can be set aside until a release does less in one fold.
+                managed.timers.schedule("//version/" + managed.version, now.elapsedMillis(), upgrade);
+                return null;
+            }
             throw failure;
         }
     }
@@ -551,9 +584,7 @@ public final class AppliedState<S> {
         Meta meta = now.meta(id.index(), id.term(), groupId, managed.version, members.featureLevel());
         Command<?> command = decode(encoded, meta);
         try {
-            Applied<S, ?> result = holdsTimers()
-                    ? machine.apply(state, command, meta)
-                    : Keys.<Applied<S, ?>>restricted(() -> machine.apply(state, command, meta));
+            Applied<S, ?> result = applyAtLevel(command, meta);
             return new Folded<>(encoded, command, meta, result, ManagedTables.prepare(result.actions(), codec, chain));
         } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
             throw fatal; // ends the process
@@ -562,6 +593,14 @@ public final class AppliedState<S> {
         } catch (Throwable thrown) { // includes the checked exceptions of Kotlin, Scala and Lombok, and other Errors
             throw FoldFailed.threw(group, meta.index(), command.getClass().getName(), thrown);
         }
+    }
+
+    private Applied<S, ?> applyAtLevel(Command<?> command, Meta meta) {
+        Supplier<Applied<S, ?>> fold = () -> machine.apply(state, command, meta);
+        Supplier<Applied<S, ?>> applied = holdsTimers() ? fold : () -> Keys.restricted(fold);
+        return members.featureLevel() >= FeatureLevel.CHECKED_REPLAY || (standalone && !holdsTimers())
+                ? applied.get()
+                : EntityRows.withoutEntityIndices(applied);
     }
 
     private Folded<S> admitted(ManagedState.Timer timer, Folded<S> folded) {
@@ -614,6 +653,9 @@ public final class AppliedState<S> {
 
     /** {@code removal} removes the fold's timer or effect. It may change rows, so it runs on the fold's table. */
     private Reply commit(EntryId id, LogTime now, Folded<S> folded, @Nullable ReplyBatcher answers, Runnable removal) {
+        if (original != null && members.featureLevel() < FeatureLevel.CHECKED_REPLAY) {
+            requireReleasedFormat(folded);
+        }
         if (results != null) {
             results.folded(id.index(), folded.command(), folded.result());
         }
@@ -623,6 +665,20 @@ public final class AppliedState<S> {
             original.keep(folded, executed, shareable);
         }
         return finish(id, now, executed, folded.actions(), folded.meta(), answers);
+    }
+
+    /** A member that is rolled back would take any other cell for an entity. */
+    private void requireReleasedFormat(Folded<S> folded) {
+        RowTable table = Objects.requireNonNull(RowTable.of(folded.result().state()));
+        long index = folded.meta().index();
+        if (KeptFold.editsOf(table, index).stream().anyMatch(edit -> !CellKeys.isOfFirstKind(edit.key()))) {
+            throw FoldFailed.threw(
+                    group,
+                    index,
+                    folded.command().getClass().getName(),
+                    Refusals.of("Kinds, tables, indices and requests need feature level 6. Upgrade all members,"
+                            + " and let them activate it."));
+        }
     }
 
     private void keep(Folded<?> folded, CommandResult executed, boolean immutable) {

@@ -79,7 +79,10 @@ public final class GrowthCheck {
         RowTable.Write write = table == null || table.backing() != null
                 ? null
                 : table.writeAt(before.applied().index() + 1);
-        duplicatedBytes += written + (write == null ? 0 : write.edit().bytes());
+        duplicatedBytes += written;
+        for (; write != null; write = write.earlier()) {
+            duplicatedBytes += write.edit().bytes();
+        }
     }
 
     private long keyBytes() {

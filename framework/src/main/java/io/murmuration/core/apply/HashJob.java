@@ -3,6 +3,7 @@ package io.murmuration.core.apply;
 import io.murmuration.core.apply.entities.EntityHash;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.MachineRpc.HashReport.Stage;
+import io.murmuration.machine.internal.Refusals;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +49,8 @@ public record HashJob(
                     thrown instanceof Codec.CodecException ? String.valueOf(thrown.getMessage()) : thrown.toString();
             return new Result(
                     Stage.FAILED,
-                    "Its state cannot be hashed: " + why.substring(0, Math.min(why.length(), REASON_CHARS_MAX)));
+                    (why.startsWith(Refusals.INDEX_MISMATCH) ? "" : "Its state cannot be hashed: ")
+                            + why.substring(0, Math.min(why.length(), REASON_CHARS_MAX)));
         }
     }
 }

@@ -39,7 +39,9 @@ public final class HeapData {
     }
 
     static long of(@Nullable RowTable table) {
-        return table == null || table.backing() != null ? 0 : COPIES * table.rowBytes() + ROW_OVERHEAD * table.size();
+        return table == null || table.backing() != null
+                ? 0
+                : COPIES * table.rowBytes() + ROW_OVERHEAD * table.heapCells();
     }
 
     /** Whether the state's timers, effects and keys are in the heap. */

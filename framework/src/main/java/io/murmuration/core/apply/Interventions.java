@@ -4,19 +4,20 @@ import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.internal.Maintenance;
 import java.util.Objects;
 
 /** Applies an operator's {@link Intervention}. It decodes nothing, so it has the same result on every release. */
 final class Interventions {
     private Interventions() {}
 
-    static Reply apply(Intervention intervention, ManagedTables tables) {
+    static Reply apply(Intervention intervention, ManagedTables tables, LogTime now) {
         return switch (intervention.kind()) {
             case RETRY_TIMER -> timer(intervention.target(), false, tables.timers);
             case DISCARD_TIMER -> timer(intervention.target(), true, tables.timers);
             case RETRY_TIMERS -> retryAll(tables.timers);
-            case RETRY_EFFECT -> effect(intervention.target(), false, tables);
-            case DISCARD_EFFECT -> effect(intervention.target(), true, tables);
+            case RETRY_EFFECT -> effect(intervention.target(), false, tables, now);
+            case DISCARD_EFFECT -> effect(intervention.target(), true, tables, now);
         };
     }
 
@@ -24,6 +25,11 @@ final class Interventions {
         ManagedState.Timer timer = timers.named(name);
         if (timer == null) {
             return new Reply.Declined("No timer with this id is pending. It may have fired or been cancelled.");
+        }
+        if (discard && timer.command().manifest().equals(Maintenance.class.getName())) {
+            return new Reply.Declined(
+                    "The timer deletes rows or builds an index, so it cannot be discarded. If it is set aside,"
+                            + " remove the cause and retry it.");
         }
         if (discard) {
             timers.cancel(timer.key());
@@ -46,7 +52,7 @@ final class Interventions {
         return Reply.Replied.VOID;
     }
 
-    private static Reply effect(String id, boolean discard, ManagedTables tables) {
+    private static Reply effect(String id, boolean discard, ManagedTables tables, LogTime now) {
         ManagedState.Effect effect = tables.effects.find(id);
         if (effect == null) {
             return new Reply.Declined("No effect with this id is pending. It may have been delivered.");
@@ -55,6 +61,7 @@ final class Interventions {
         ManagedState.Effect first = Objects.requireNonNull(tables.effects.first(queue));
         if (discard) {
             tables.remove(queue, effect);
+            DiscardedRequests.discarded(effect, tables.timers, now);
         } else if (first.id().equals(effect.id())) {
             tables.effects.report(queue);
         } else {

@@ -7,6 +7,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +35,9 @@ record KeptFold(
     static List<RowTable.Edit> editsOf(RowTable table, long index) {
         List<RowTable.Edit> edits = new ArrayList<>(1);
         for (RowTable.Write write = table.writeAt(index); write != null; write = write.earlier()) {
-            edits.add(0, write.edit());
+            edits.add(write.edit());
         }
+        Collections.reverse(edits);
         return edits;
     }
 

@@ -18,6 +18,8 @@ import io.murmuration.core.model.RowCounters;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.Refusals;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -120,12 +122,27 @@ public final class ManagedTables {
             if (value == null) {
                 all.add(new Prepared(action, null, 0));
             } else {
-                Encoded encoded = codec.encode(value);
+                Encoded encoded = encode(value, codec);
                 all.add(new Prepared(
                         action, encoded, chain.digest(encoded.manifest(), codec.canonical(value, encoded))));
             }
         }
         return all;
+    }
+
+    /** A reply that cannot be encoded never stops a replica, so neither may an answer. */
+    private static Encoded encode(Object value, Codec codec) {
+        try {
+            return codec.encode(value);
+        } catch (Codec.CodecException refused) {
+            Carrier<?> carrier = Carrier.in(value);
+            throw carrier == null
+                    ? refused
+                    : Refusals.of(
+                            "The request " + carrier.commandType().getSimpleName() + " or its answer cannot be sent. "
+                                    + refused.getMessage(),
+                            refused);
+        }
     }
 
     private static @Nullable Object valueOf(Action action) {

@@ -96,7 +96,7 @@ final class ReplayCheck {
 
     private @Nullable String difference(ResultsNoted noted, ResultsNoted replayed) {
         if (noted.decisions() != replayed.decisions()) {
-            return "which commands are rejected, or which timers, effects and sent commands they have";
+            return "which commands are rejected, or which timers, effects, sent commands and index entries they have";
         }
         Set<String> differing = new TreeSet<>();
         noted.values().forEach((shape, digest) -> {

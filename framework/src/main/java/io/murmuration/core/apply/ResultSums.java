@@ -7,10 +7,12 @@ import io.murmuration.core.model.StoreRecord.ResultsNoted;
 import io.murmuration.core.model.ValueDigests;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
+import io.murmuration.machine.internal.CellKeys;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +49,12 @@ final class ResultSums {
         for (RowTable.Write write = table == null ? null : table.writeAt(index);
                 write != null;
                 write = write.earlier()) {
-            add(digests.ofState(), mix(position, write.key().hashCode()), write.entity());
+            long cell = mix(position, write.key().hashCode());
+            if (CellKeys.holdsValue(write.edit().key())) {
+                add(digests.ofState(), cell, write.entity());
+            } else {
+                decisions += mix(cell, Objects.hashCode(write.entity()));
+            }
         }
         actions(index, result.actions());
     }

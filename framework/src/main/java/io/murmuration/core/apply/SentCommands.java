@@ -6,6 +6,9 @@ import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.Relayed;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +40,9 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
     public static SentCommands of(StateMachine<?> machine, Predicate<Object> hasHandler, int bytesMax) {
         boolean entities = machine.options().entities();
         return new SentCommands(
-                effect -> entities && effect instanceof Command<?> && !hasHandler.test(effect)
+                effect -> entities
+                                && effect instanceof Command<?>
+                                && (effect instanceof Carrier<?> || !hasHandler.test(effect))
                         ? effect
                         : largestAttempt(effect),
                 bytesMax);
@@ -53,12 +58,23 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
         for (int at = 0; at < actions.size(); at++) {
             ManagedTables.Prepared each = actions.get(at);
             if (each.value() != null && each.action() instanceof Action.Emit emit) {
+                if (each.value().size() > bytesMax / 2 && Carrier.in(emit.effect()) instanceof Request<?> request) {
+                    throw new SentTooLarge(String.format(
+                            Locale.ROOT,
+                            "The command was not applied, because it requests a %s of %,d bytes, which exceeds"
+                                    + " half of murmuration.command-bytes-max (%,d). Send several smaller requests.",
+                            request.commandType().getSimpleName(),
+                            each.value().size(),
+                            bytesMax));
+                }
                 // The logged form differs by little, so most commands need no second encoding.
                 Object command = each.value().size() > bytesMax / 2 ? received.apply(emit.effect()) : null;
                 String excess = command == null ? null : excess(command, codec);
                 if (excess != null) {
                     throw new SentTooLarge("The command was not applied, because it sends " + excess
-                            + ". Send several smaller commands.");
+                            + (Carrier.in(emit.effect()) == null
+                                    ? ". Send several smaller commands."
+                                    : ". Return a smaller reply."));
                 }
             }
         }
@@ -87,7 +103,9 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
                 : String.format(
                         Locale.ROOT,
                         "a %s of %,d bytes, which exceeds murmuration.command-bytes-max (%,d)",
-                        command.getClass().getSimpleName(),
+                        command instanceof Response<?, ?> answer
+                                ? "reply to " + answer.commandType().getSimpleName()
+                                : Request.unwrap(command).getClass().getSimpleName(),
                         size,
                         bytesMax);
     }

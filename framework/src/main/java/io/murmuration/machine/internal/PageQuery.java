@@ -4,18 +4,24 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowPage;
+import io.murmuration.machine.RowRange;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The function of a query that reads a page, in two parts, so that a sharded service can merge pages between them.
+ * The function of a query that reads a page, in parts, so that a sharded service can merge pages between them.
  *
- * @param range selects the keys
+ * @param source selects the kind, table or index
+ * @param range selects the positions in it
  * @param answer computes the reply
  */
-public record PageQuery<S, E, Q, R>(Function<? super Q, KeyRange> range, BiFunction<Page<E>, Q, R> answer)
+public record PageQuery<S, E, Q, R>(
+        Function<? super Q, PageSource> source, Function<? super Q, KeyRange> range, BiFunction<Page<E>, Q, R> answer)
         implements BiFunction<S, Q, R> {
     /** The stored size of a page's entities. A larger entity has a page to itself. */
     public static final int BYTES_MAX = 64 << 10;
@@ -47,8 +53,25 @@ public record PageQuery<S, E, Q, R>(Function<? super Q, KeyRange> range, BiFunct
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the state is that of the machine with this function
     public R apply(S state, Q query) {
-        return answer.apply(((Entities<E>) state).page(range.apply(query)), query);
+        return answer.apply(page(state, query), query);
+    }
+
+    /** Reads the page of a query from the state of the machine with this function. */
+    @SuppressWarnings({"unchecked", "deprecation"}) // the entity types of machine.spi are deprecated for users only
+    public Page<E> page(@Nullable Object state, Q query) {
+        return state instanceof EntityState<?> entities
+                ? source.apply(query).page(entities, range.apply(query))
+                : ((Entities<E>) Objects.requireNonNull(state)).page(range.apply(query));
+    }
+
+    /** The function of a query that reads rows. */
+    public static <S, T, Q, R> PageQuery<S, T, Q, R> ofRows(
+            Function<? super Q, RowRange<T>> range, BiFunction<RowPage<T>, Q, R> answer) {
+        Function<Q, RangeSpec<T>> spec = query -> RangeSpec.of(range.apply(query));
+        return new PageQuery<S, T, Q, R>(
+                spec.andThen(RangeSpec::source),
+                spec.andThen(RangeSpec::positions),
+                (page, query) -> answer.apply(spec.apply(query).rowsOf(page, null), query));
     }
 }

@@ -4,7 +4,16 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.Page;
+import io.murmuration.machine.RowPage;
+import io.murmuration.machine.RowRange;
+import io.murmuration.machine.Rows;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.KindView;
+import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.RangeSpec;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,7 +105,46 @@ public record EntityState<E>(EntitySchema<E> schema, EntityTable table) implemen
         for (Map.Entry<String, Object> each : all().entrySet()) {
             copy = copy.slot(each.getKey()).with(each.getValue(), 1);
         }
+        for (Cells.Cell cell : otherCells()) {
+            copy = ((Cells) copy).with(((Cells) copy).cell(cell.key()), cell.value(), 1);
+        }
         return copy;
+    }
+
+    /** All but the entities of the first kind. */
+    private List<Cells.Cell> otherCells() {
+        List<Cells.Cell> cells = new ArrayList<>();
+        if (!Kinds.of(schema).arePlain()) {
+            ((Cells) table).scan(CellKeys.endOfKind(""), CellKeys.end(), false, cells::add);
+        }
+        return cells;
+    }
+
+    private List<?> otherContents() {
+        return otherCells().stream()
+                .map(cell -> List.of(ByteBuffer.wrap(cell.key()), cell.value()))
+                .toList();
+    }
+
+    @Override
+    public <K> Entities<K> kind(String name, Class<K> type) {
+        KindView<K> view = KindView.of(this, name);
+        if (!type.isInstance(view.own().initial())) {
+            throw new IllegalArgumentException(
+                    "The kind " + name + " does not have the type " + type.getSimpleName() + ".");
+        }
+        return view;
+    }
+
+    @Override
+    public Rows rowsOf(String key) {
+        return KindView.of(this, "").rowsOf(key);
+    }
+
+    @Override
+    public <T> RowPage<T> rows(RowRange<T> range) {
+        RangeSpec<T> spec = RangeSpec.of(range);
+        return spec.rowsOf(spec.source().page(this, spec.positions()), null);
     }
 
     /**
@@ -170,7 +218,10 @@ public record EntityState<E>(EntitySchema<E> schema, EntityTable table) implemen
     @Override
     public boolean equals(Object other) {
         return this == other
-                || (other instanceof EntityState<?> that && size() == that.size() && all().equals(that.all()));
+                || (other instanceof EntityState<?> that
+                        && size() == that.size()
+                        && all().equals(that.all())
+                        && otherContents().equals(that.otherContents()));
     }
 
     @Override
@@ -180,6 +231,13 @@ public record EntityState<E>(EntitySchema<E> schema, EntityTable table) implemen
 
     @Override
     public String toString() {
-        return table instanceof ObjectTable ? "Entities" + all() : "Entities[" + size() + "]";
+        if (!(table instanceof ObjectTable)) {
+            return "Entities[" + size() + "]";
+        }
+        Map<String, Object> shown = all();
+        otherCells().stream()
+                .filter(cell -> CellKeys.holdsValue(cell.key()))
+                .forEach(cell -> shown.put(CellKeys.describe(cell.key()), cell.value()));
+        return "Entities" + shown;
     }
 }

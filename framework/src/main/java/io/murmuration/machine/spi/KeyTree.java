@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -223,6 +224,44 @@ public final class KeyTree<V> {
                 for (Node<V> node = next.right; node != null; node = node.left) {
                     path.push(node);
                 }
+                return next;
+            }
+        };
+    }
+
+    /**
+     * {@return the nodes of a range}
+     *
+     * @param from the lowest key to return
+     * @param until the first key after the range
+     * @param descending whether to begin with the highest key
+     * @since 0.4.0
+     */
+    public Iterator<Node<V>> between(byte[] from, byte[] until, boolean descending) {
+        ArrayDeque<Node<V>> path = new ArrayDeque<>();
+        Consumer<@Nullable Node<V>> descend = top -> {
+            for (Node<V> node = top; node != null; ) {
+                if (Arrays.compareUnsigned(node.key, from) < 0) {
+                    node = node.right;
+                } else if (Arrays.compareUnsigned(node.key, until) >= 0) {
+                    node = node.left;
+                } else {
+                    path.push(node);
+                    node = descending ? node.right : node.left;
+                }
+            }
+        };
+        descend.accept(root);
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return !path.isEmpty();
+            }
+
+            @Override
+            public Node<V> next() {
+                Node<V> next = path.pop();
+                descend.accept(descending ? next.left : next.right);
                 return next;
             }
         };

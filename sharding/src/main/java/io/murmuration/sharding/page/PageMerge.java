@@ -3,6 +3,7 @@ package io.murmuration.sharding.page;
 import io.murmuration.NotAppliedException;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.PageSource;
 import io.murmuration.sharding.page.PageRequests.ReadRows;
 import io.murmuration.sharding.page.PageRequests.Rows;
 import java.util.List;
@@ -18,20 +19,26 @@ final class PageMerge {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Row(int shard, String key, byte[] value, int bytes) {}
 
+    private final PageSource source;
     private final KeyRange range;
     private final NavigableMap<String, Row> rows = new TreeMap<>(KeyRange::compare);
     private Optional<String> next = Optional.empty();
 
-    PageMerge(KeyRange range) {
+    PageMerge(PageSource source, KeyRange range) {
+        this.source = source;
         this.range = range;
     }
 
     /** The part of the range in which another shard's rows can still be on the page. */
     ReadRows wanted() {
-        return new ReadRows(range.from(), next.or(range::until), range.limit());
+        return new ReadRows(source, range.from(), next.or(range::until), range.limit());
     }
 
     void add(int shard, Rows page) {
+        if (page.refusal().isPresent()) {
+            throw new NotAppliedException.QueryFailed("Shard " + shard + " cannot return its part of a page. "
+                    + page.refusal().get());
+        }
         for (int at = 0; at < page.keys().size(); at++) {
             String key = page.keys().get(at);
             Row other = rows.put(

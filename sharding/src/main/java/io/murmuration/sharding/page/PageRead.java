@@ -4,6 +4,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.sharding.page.PageRequests.AnswerOne;
 import io.murmuration.sharding.page.PageRequests.ReadRows;
@@ -52,6 +53,7 @@ final class PageRead<R> {
         var unused = result.whenComplete((answer, failure) -> cancelIfEnded());
         guarded(() -> {
             PageMerge merge = new PageMerge(
+                    source(),
                     Objects.requireNonNull(PageQuery.of(service.definition().machine(), query))
                             .range()
                             .apply(query));
@@ -60,6 +62,10 @@ final class PageRead<R> {
             }
         });
         return result;
+    }
+
+    private PageSource source() {
+        return PageRequests.sourceOf(service.definition().machine(), query);
     }
 
     synchronized List<Part> parts() {
@@ -118,7 +124,7 @@ final class PageRead<R> {
         ValueCodec codec = service.codecs().apply(row.shard());
         ask(row.shard(), new AnswerOne(codec.encode(query), row.key(), next), answered -> {
             synchronized (this) {
-                parts.add(new Part(row.shard(), ReadRows.only(row.key()), answered.checksum()));
+                parts.add(new Part(row.shard(), ReadRows.only(source(), row.key()), answered.checksum()));
             }
             result.complete((R) codec.decode(answered.answer()));
         });

@@ -5,8 +5,10 @@ import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.internal.StoredRows;
 import io.murmuration.machine.internal.ValueCodec;
+import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,9 +25,13 @@ public final class PageRequests {
     private PageRequests() {}
 
     /** Reads the first page of a range without decoding it. */
-    record ReadRows(String from, Optional<String> until, int limit) implements Query<Rows> {
-        static ReadRows only(String key) {
-            return new ReadRows(key, Optional.of(key + '\0'), 1);
+    record ReadRows(PageSource source, String from, Optional<String> until, int limit) implements Query<Rows> {
+        KeyRange positions() {
+            return new KeyRange(from, until, limit);
+        }
+
+        static ReadRows only(PageSource source, String key) {
+            return new ReadRows(source, key, Optional.of(key + '\0'), 1);
         }
     }
 
@@ -35,8 +41,15 @@ public final class PageRequests {
      * @param values the stored entities; empty for one that exceeds a page, because it may not fit into a message
      * @param sizes what each row counts toward the size of a page
      * @param checksum covers the keys, all entities and {@code next}
+     * @param refusal why the shard cannot read its source, such as an index that is being built
      */
-    record Rows(List<String> keys, List<byte[]> values, List<Integer> sizes, Optional<String> next, long checksum) {}
+    record Rows(
+            List<String> keys,
+            List<byte[]> values,
+            List<Integer> sizes,
+            Optional<String> next,
+            long checksum,
+            Optional<String> refusal) {}
 
     /** Reads only {@link Rows#checksum}, so that a parked wait holds no entities. */
     record ReadChecksum(ReadRows rows) implements Query<Checksum> {}
@@ -67,21 +80,45 @@ public final class PageRequests {
 
     private static Rows read(EntityState<?> entities, ReadRows range) {
         Collector collector = new Collector(range);
-        ((StoredRows) entities.table()).scanRows(range.from(), collector);
-        return collector.rows();
+        if (range.source().equals(PageSource.ENTITIES)) {
+            ((StoredRows) entities.table()).scanRows(range.from(), collector);
+            return collector.rows();
+        }
+        try {
+            range.source()
+                    .scan(
+                            entities,
+                            range.positions(),
+                            (position, cell, bytes) -> collector.visit(position, cell.stored(), bytes))
+                    .ifPresent(collector::endAt);
+            return collector.rows();
+        } catch (EntityRefused refused) {
+            return new Rows(
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    Optional.empty(),
+                    -1,
+                    Optional.of(String.valueOf(refused.getMessage())));
+        }
     }
 
     private static Answered answer(StateMachine<?> application, EntityState<?> entities, AnswerOne asked) {
         ValueCodec codec = ((StoredRows) entities.table()).values();
-        // The entity may have been deleted since its key was read.
-        List<Page.Entry<Object>> entry = entities.find(asked.key()).stream()
-                .map(entity -> new Page.Entry<Object>(asked.key(), entity))
-                .toList();
         Query<?> query = (Query<?>) codec.decode(asked.query());
+        ReadRows only = ReadRows.only(sourceOf(application, query), asked.key());
+        // The entity may have been deleted since its key was read.
+        List<Page.Entry<Object>> entry =
+                only.source().page(entities, only.positions()).entries();
         Object answer = answer(application, query, new Page<>(entry, asked.next()));
         return new Answered(
-                codec.encodeAnswer(answer, query),
-                read(entities, ReadRows.only(asked.key())).checksum());
+                codec.encodeAnswer(answer, query), read(entities, only).checksum());
+    }
+
+    static <R> PageSource sourceOf(StateMachine<?> application, Query<R> query) {
+        return Objects.requireNonNull(PageQuery.of(application, query), "This release reads no page for the query.")
+                .source()
+                .apply(query);
     }
 
     /** Applies the application's answer function. */
@@ -127,6 +164,11 @@ public final class PageRequests {
             return sizes.add(bytes);
         }
 
+        void endAt(String position) {
+            next = Optional.of(position);
+            hash(position.getBytes(StandardCharsets.UTF_8));
+        }
+
         private void hash(byte[] bytes) {
             high.update(bytes);
             low.update(bytes);
@@ -138,7 +180,8 @@ public final class PageRequests {
                     List.copyOf(values),
                     List.copyOf(sizes),
                     next,
-                    high.getValue() << Integer.SIZE | low.getValue());
+                    high.getValue() << Integer.SIZE | low.getValue(),
+                    Optional.empty());
         }
     }
 }

@@ -4,6 +4,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.scenario.Jobs;
 import io.murmuration.testkit.sim.scenario.Registers;
+import io.murmuration.testkit.sim.scenario.Shelves;
 import io.murmuration.testkit.sim.scenario.Wallets;
 import io.murmuration.testkit.sim.shards.Accounts;
 import java.util.List;
@@ -20,10 +21,14 @@ enum BuiltInMachine {
     /** Wallets as entities, with tables in the heap and on disk. */
     ENTITIES,
     /** The same wallets as a sharded service. */
-    SHARDED_ENTITIES;
+    SHARDED_ENTITIES,
+    /** Two kinds of entity with rows, indices and requests. */
+    TABLES,
+    /** The same as a sharded service. */
+    SHARDED_TABLES;
 
     boolean isSharded() {
-        return this == SHARDS || this == SHARDED_ENTITIES;
+        return this == SHARDS || this == SHARDED_ENTITIES || this == SHARDED_TABLES;
     }
 
     /** Runs one seed. {@code settings} configures everything but the state machine. */
@@ -35,6 +40,10 @@ enum BuiltInMachine {
                             .withoutEncoding()
                             .seed(seed))
                     .runQuietly(wallets);
+        }
+        if (this == TABLES || this == SHARDED_TABLES) {
+            Shelves shelves = new Shelves(seed, isSharded());
+            return settings.apply(shelves.cluster().seed(seed)).runQuietly(shelves);
         }
         if (this == SHARDS) {
             Accounts bank = new Accounts(seed);

@@ -52,7 +52,8 @@ final class Simulate implements Callable<Integer> {
             names = "--machine",
             paramLabel = "NAME",
             description = "REGISTERS, JOBS with timers, effects and keys, SHARDS, a whole sharded service, ENTITIES"
-                    + " with tables in the heap and on disk, or SHARDED_ENTITIES"
+                    + " in the heap and on disk, SHARDED_ENTITIES, TABLES with rows, indices and requests,"
+                    + " or SHARDED_TABLES"
                     + " (default: MIXED, one of the first two for each seed).")
     private BuiltInMachine machine = BuiltInMachine.MIXED;
 

@@ -258,7 +258,10 @@ final class EntityMutants {
                         .caughtByUnitTest("io.murmuration.testkit.sim.SimulatedEntitiesTest#"
                                 + "aCommandThatSendsTooMuchIsRefusedInOneGroupAndInShards"),
                 Mutant.of("rows not hashed", SOURCE, "verify misses a difference in an entity")
-                        .patch("core/apply/entities/EntityHash.java", "table.hash(row, digest);", "")
+                        .patch(
+                                "core/apply/entities/EntityHash.java",
+                                "table.hash(row, digest)",
+                                "table.hash(row, new Digest())")
                         .caughtByUnitTest(TEST + "theHashOfAStateCoversTheRowsOnDisk"),
                 Mutant.of("result applied in any shard", SOURCE, "an entity exists where no query finds it")
                         .patch(

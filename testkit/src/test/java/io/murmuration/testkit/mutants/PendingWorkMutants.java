@@ -41,10 +41,10 @@ final class PendingWorkMutants {
                         .patch("core/apply/ManagedTables.java", "effects.isNearlyFull(limit)", "queue.isEmpty()")
                         .caughtByUnitTest(HELD + "callersLeaveTheLastTenthOfTheBacklogToParkedTimers"),
                 Mutant.of("a long key throws at level 5", "timers", "a caller's name stops the group")
-                        .patch(STATE, "result = holdsTimers() ?", "result = id.index() < 0 ?")
+                        .patch(STATE, "applied = holdsTimers() ?", "applied = meta.index() < 0 ?")
                         .caughtByUnitTest(ANY_KEY),
                 Mutant.of("a long key is accepted below level 5", "timers", "an old log replays to another state")
-                        .patch(STATE, "result = holdsTimers() ?", "result = id.index() > 0 ?")
+                        .patch(STATE, "applied = holdsTimers() ?", "applied = meta.index() > 0 ?")
                         .caughtByUnitTest(ANY_KEY),
                 Mutant.of("a first command does not wait for the level", "timers", "a long key stops a new group")
                         .patch("core/log/Leader.java", "(beforeFirstCommand || state", "(state")

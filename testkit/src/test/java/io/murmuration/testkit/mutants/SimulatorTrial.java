@@ -6,6 +6,7 @@ import io.murmuration.testkit.sim.SimulatedCluster;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.Workload;
 import io.murmuration.testkit.sim.scenario.Jobs;
+import io.murmuration.testkit.sim.scenario.Shelves;
 import io.murmuration.testkit.sim.scenario.Wallets;
 import io.murmuration.testkit.sim.shards.Accounts;
 import java.time.Duration;
@@ -31,6 +32,9 @@ public final class SimulatorTrial implements Trial {
     /** The same for those entities as a sharded service. */
     static final String SHARDED_ENTITIES = SHARDS + ENTITIES;
 
+    /** The same for {@link Shelves}. */
+    static final String TABLES = "tables:";
+
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final Duration LASTING = Duration.ofSeconds(4);
 
@@ -39,6 +43,7 @@ public final class SimulatorTrial implements Trial {
     private final boolean jobs;
     private final boolean shards;
     private final boolean entities;
+    private final boolean tables;
     private final int waiters;
 
     /**
@@ -57,13 +62,21 @@ public final class SimulatorTrial implements Trial {
         this.jobs = faults.startsWith(JOBS);
         this.shards = faults.startsWith(SHARDS);
         this.entities = faults.contains(ENTITIES);
+        this.tables = faults.contains(TABLES);
         this.waiters = faults.startsWith(WAITERS) ? 8 : 0;
     }
 
     @Override
     public @Nullable Finding run(long seed) {
         try {
-            if (entities) {
+            if (tables) {
+                Shelves shelves = new Shelves(seed, shards);
+                if (shards) {
+                    shelves.cluster().seed(seed).faults(faults).run(shelves);
+                } else {
+                    runGroup(shelves.cluster(), seed, shelves);
+                }
+            } else if (entities) {
                 runEntities(seed);
             } else if (shards) {
                 runShards(seed);

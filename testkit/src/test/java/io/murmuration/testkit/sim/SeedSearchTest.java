@@ -137,6 +137,20 @@ final class SeedSearchTest {
         searchMachine("SHARDED_ENTITIES", SHARDED_ENTITIES_EXTENDED_SEEDS + 1, SEEDS / 20, 2);
     }
 
+    @Test
+    @Tag("extended")
+    void holdsWithRowsIndicesAndAnswers() throws InterruptedException {
+        searchMachine("TABLES", 1, 10, 0);
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void holdsInMoreSeedsWithRowsIndicesAndAnswers() throws InterruptedException {
+        searchMachine("TABLES", 11, SEEDS / 10, 0);
+        searchMachine("SHARDED_TABLES", 1, SEEDS / 100, 2);
+    }
+
     private static void searchShards(long first, long last, int waiters) throws InterruptedException {
         searchMachine("SHARDS", first, last, waiters);
     }

@@ -16,6 +16,9 @@ public interface Backing {
     /** Returns a cursor without blocking. Later writes do not affect it. */
     RowCursor cursor(byte[] from);
 
+    /** Like {@link #cursor}, for the rows before a higher key, in either order. */
+    RowCursor range(byte[] from, byte[] until, boolean descending);
+
     /**
      * A cursor whose exceptions do not become the {@link #failure}. Otherwise the scan after each start would keep a
      * replica down for a corrupt block that no request needs.

@@ -1,20 +1,30 @@
 package io.murmuration.core.apply.entities;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.IndexCheck;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.spi.EntityState;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Hashes the entities of one state in constant memory, while its replica continues. It must be closed. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityHash implements AutoCloseable {
     private final RowTable table;
     private final RowCursor rows;
+    private final IndexCheck indices;
     private volatile long hashed;
 
-    private EntityHash(RowTable table) {
+    private EntityHash(RowTable table, IndexCheck indices) {
+        this.indices = indices;
         this.table = table;
         this.rows = table.cursor();
     }
@@ -22,23 +32,35 @@ public final class EntityHash implements AutoCloseable {
     /** Captures the entities of the current state, on the Machine's thread; null if it has none. */
     public static @Nullable EntityHash capture(Object state) {
         RowTable table = RowTable.of(state);
-        return table == null ? null : new EntityHash(table);
+        return table == null
+                ? null
+                : new EntityHash(
+                        table,
+                        new IndexCheck(Kinds.of(
+                                Objects.requireNonNull(EntityState.in(state)).schema())));
     }
 
-    /** Reads and decodes every entity, on any thread, and passes on the other rows. */
+    /** Decodes the application's values and checks its indices, on any thread, and passes on the other rows. */
     public void addTo(Digest digest, Consumer<Row> others, BooleanSupplier cancelled) {
         long count = 0;
         for (Row row = rows.next(); row != null; row = rows.next()) {
             if (cancelled.getAsBoolean()) {
                 throw new Codec.CodecException("the comparison was cancelled.", null);
             }
-            if (Row.isEntity(row.key())) {
-                table.hash(row, digest);
-                count++;
+            if (CellKeys.holdsValue(row.key())) {
+                indices.add(row.key(), table.hash(row, digest));
+                count += Row.isEntity(row.key()) ? 1 : 0;
             } else {
+                if (CellKeys.isBelowEntity(row.key())) {
+                    indices.add(row.key(), new String(row.value(), UTF_8));
+                }
                 others.accept(row);
             }
             hashed = count;
+        }
+        String mismatch = indices.mismatch();
+        if (mismatch != null) {
+            throw new Codec.CodecException(mismatch, null);
         }
         digest.number(count).number(table.size());
     }

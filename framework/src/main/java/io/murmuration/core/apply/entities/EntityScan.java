@@ -1,12 +1,11 @@
 package io.murmuration.core.apply.entities;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.machine.internal.CellKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -47,11 +46,11 @@ public final class EntityScan implements AutoCloseable {
         String first = "";
         int count = 0;
         try {
-            for (Row row = rows.next(); row != null && Row.isEntity(row.key()); row = rows.next()) {
+            for (Row row = rows.next(); row != null && CellKeys.holdsValue(row.key()); row = rows.next()) {
                 String error = whyUnreadable(row);
                 if (error != null) {
                     first = unreadable.isEmpty() ? error : first;
-                    unreadable.add(new String(row.key(), UTF_8));
+                    unreadable.add(CellKeys.describe(row.key()));
                 }
                 if (++count == SLICE_ROWS_MAX || timeIsUp.getAsBoolean()) {
                     return new Slice(unreadable, first, false, null);

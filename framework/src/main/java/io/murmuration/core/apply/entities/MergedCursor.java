@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 final class MergedCursor implements RowCursor {
     private final Iterator<KeyTree.Node<byte[]>> changes;
     private final RowCursor stored;
+    private final int direction;
     private @Nullable Row change;
     private @Nullable Row row;
     private boolean storedEnded;
 
-    MergedCursor(Iterator<KeyTree.Node<byte[]>> changes, RowCursor stored) {
+    MergedCursor(Iterator<KeyTree.Node<byte[]>> changes, RowCursor stored, boolean descending) {
+        this.direction = descending ? -1 : 1;
         this.changes = changes;
         this.stored = stored;
     }
@@ -31,7 +33,9 @@ final class MergedCursor implements RowCursor {
         return next;
     }
 
-    private @Nullable Row nextOfEither() {
+    /** Also returns deletions. */
+    @Nullable
+    Row nextOfEither() {
         if (change == null && changes.hasNext()) {
             KeyTree.Node<byte[]> node = changes.next();
             change = new Row(node.key(), Objects.requireNonNull(node.value()));
@@ -41,7 +45,7 @@ final class MergedCursor implements RowCursor {
             storedEnded = row == null;
         }
 
-        int order = change == null ? 1 : row == null ? -1 : Arrays.compareUnsigned(change.key(), row.key());
+        int order = change == null ? 1 : row == null ? -1 : direction * Arrays.compareUnsigned(change.key(), row.key());
         Row next = order <= 0 ? change : row;
         change = order <= 0 ? null : change;
         row = order >= 0 ? null : row;

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.entities;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.core.model.Codec;
@@ -7,6 +8,9 @@ import io.murmuration.core.model.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.StoredRows;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.machine.spi.EntityRefused;
@@ -18,6 +22,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * stay in the tree as a cache, until it has used up its heap.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-public final class RowTable implements EntityTable, StoredRows {
+public final class RowTable implements Cells, StoredRows {
     /** What a change takes in the heap besides its key and value: a node and two array headers. */
     private static final int CHANGE_OVERHEAD_BYTES = 80;
 
@@ -40,9 +46,12 @@ public final class RowTable implements EntityTable, StoredRows {
 
     /** What all versions of a table share. */
     private record Context(
-            Codec codec, boolean copiesInitial, @Nullable Backing backing, Consumer<String> guard) {
+            Codec codec,
+            boolean copiesInitial,
+            @Nullable Backing backing,
+            @Nullable Consumer<String> guard) {
         Context(Codec codec, boolean copiesInitial, @Nullable Backing backing) {
-            this(codec, copiesInitial, backing, key -> {});
+            this(codec, copiesInitial, backing, null);
         }
     }
 
@@ -50,9 +59,18 @@ public final class RowTable implements EntityTable, StoredRows {
      * What the tree of a table on disk takes in the heap.
      *
      * @param unwrittenBytes the part of the changes after {@code writtenIndex}
+     * @param cells for a table in the heap, how many cells are not entities
      */
-    private record Footprint(long bytes, long unwrittenBytes, long writtenIndex) {
+    private record Footprint(long bytes, long unwrittenBytes, long writtenIndex, long cells) {
         static final Footprint NONE = new Footprint(0, 0, 0);
+
+        Footprint(long bytes, long unwrittenBytes, long writtenIndex) {
+            this(bytes, unwrittenBytes, writtenIndex, 0);
+        }
+
+        Footprint plusCells(long added) {
+            return new Footprint(0, 0, 0, cells + added);
+        }
 
         Footprint plus(byte[] key, KeyTree.@Nullable Node<byte[]> replaced, byte[] value) {
             long added = changeBytes(key, value);
@@ -100,6 +118,9 @@ public final class RowTable implements EntityTable, StoredRows {
 
     private final @Nullable Write write;
 
+    /** A cache, which later versions inherit. A race between readers only loses some of it. */
+    Gaps gaps = Gaps.NONE;
+
     private RowTable(Context context, KeyTree<byte[]> tree, long size, long rowBytes, Footprint footprint, long index) {
         this(context, tree, size, rowBytes, footprint, index, null);
     }
@@ -121,9 +142,10 @@ public final class RowTable implements EntityTable, StoredRows {
         this.index = index;
     }
 
-    /** An empty table in the heap. */
-    public static RowTable empty(Codec codec, Object initial) {
-        Context heap = new Context(codec, !codec.isImmutable(initial), null);
+    /** An empty table in the heap, for the initial entity of each kind. */
+    public static RowTable empty(Codec codec, Object... initials) {
+        boolean mutable = !Arrays.stream(initials).allMatch(codec::isImmutable);
+        Context heap = new Context(codec, mutable, null);
         return new RowTable(heap, KeyTree.empty(), 0, 0, Footprint.NONE, 0);
     }
 
@@ -140,7 +162,8 @@ public final class RowTable implements EntityTable, StoredRows {
         if (entities == null || entities.table() instanceof RowTable) {
             return state;
         }
-        EntityTable table = entities.copiedInto(empty(codec, entities.schema().initial()));
+        EntityTable table =
+                entities.copiedInto(empty(codec, Kinds.of(entities.schema()).initials()));
         return (S) EntityState.rewrapped(Objects.requireNonNull(state), entities.with(table));
     }
 
@@ -156,7 +179,15 @@ public final class RowTable implements EntityTable, StoredRows {
     public RowTable holding(List<KeyTree.Node<byte[]>> rows, long bytes) {
         Context heap = new Context(context.codec(), context.copiesInitial(), null);
         long entities = rows.stream().filter(row -> Row.isEntity(row.key())).count();
-        return new RowTable(heap, KeyTree.ofSorted(rows), entities, bytes, Footprint.NONE, 0);
+        return new RowTable(
+                heap,
+                KeyTree.ofSorted(rows),
+                entities,
+                bytes,
+                Footprint.NONE.plusCells(rows.stream()
+                        .filter(row -> CellKeys.isBelowEntity(row.key()))
+                        .count()),
+                0);
     }
 
     /** A table without changes, over rows on disk. */
@@ -233,7 +264,9 @@ public final class RowTable implements EntityTable, StoredRows {
 
     @Override
     public Slot slot(String text) {
-        context.guard().accept(text);
+        if (context.guard() != null) {
+            context.guard().accept(text);
+        }
         byte[] key = text.getBytes(UTF_8);
         KeyTree.Node<byte[]> change = tree.find(key);
         byte[] value = change != null ? Objects.requireNonNull(change.value()) : stored(key);
@@ -254,6 +287,112 @@ public final class RowTable implements EntityTable, StoredRows {
         };
     }
 
+    @Override
+    public Cell cell(byte[] key) {
+        return new StoredCell(key, valueOf(key));
+    }
+
+    private final class StoredCell implements Cell {
+        private final byte[] key;
+        private final byte[] stored;
+
+        StoredCell(byte[] key, byte[] stored) {
+            this.key = key;
+            this.stored = stored;
+        }
+
+        @Override
+        public byte[] key() {
+            return key;
+        }
+
+        @Override
+        public boolean exists() {
+            return stored.length > 0;
+        }
+
+        @Override
+        public byte[] stored() {
+            return stored;
+        }
+
+        @Override
+        public Object value() {
+            if (!CellKeys.holdsValue(key)) {
+                return new String(stored, UTF_8);
+            }
+            String name = CellKeys.describe(key);
+            if (context.guard() != null) {
+                context.guard().accept(name);
+            }
+            used(stored);
+            return decode(name, stored);
+        }
+    }
+
+    @Override
+    public Cells with(Cell cell, @Nullable Object value, long at) {
+        byte[] key = cell.key();
+        byte[] next = Row.DELETED;
+        if (value != null && CellKeys.holdsValue(key)) {
+            next = encode(CellKeys.describe(key), value);
+            used(next);
+        } else if (value != null) {
+            next = ((String) value).getBytes(UTF_8);
+        }
+        Edit edit = new Edit(key, cell.stored().length, Arrays.equals(cell.stored(), next) ? null : next);
+        return repeat(edit, at).after(new Write(new String(key, ISO_8859_1), value, edit, writeAt(at)));
+    }
+
+    @Override
+    public @Nullable Cell scan(byte[] from, byte[] until, boolean descending, Predicate<Cell> continues) {
+        try (RowCursor rows = new RangeCursor(this, from, until, descending)) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                Cell cell = new StoredCell(row.key(), row.value());
+                if (!continues.test(cell)) {
+                    return cell;
+                }
+            }
+            return null;
+        }
+    }
+
+    MergedCursor merged(byte[] from, byte[] until, boolean descending) {
+        return new MergedCursor(
+                tree.between(from, until, descending),
+                storedRows(backing -> backing.range(from, until, descending)),
+                descending);
+    }
+
+    private static RowTable knowing(Gaps known, RowTable fresh) {
+        fresh.gaps = known;
+        return fresh;
+    }
+
+    @Override
+    public boolean isDryRun() {
+        return context.guard() != null;
+    }
+
+    @Override
+    public int writtenBytes() {
+        byte[] value = write == null ? null : write.edit().value();
+        return value == null ? 0 : value.length;
+    }
+
+    @Override
+    public void holds(int bytes) {
+        Backing backing = context.backing();
+        if (backing != null) {
+            backing.memory().used(bytes);
+        }
+    }
+
+    /** How many entities, rows and index entries a table in the heap has. */
+    public long heapCells() {
+        return size + footprint.cells();
+    }
+
     /** Returns the value of any row, or {@link Row#DELETED}. */
     public byte[] valueOf(byte[] key) {
         KeyTree.Node<byte[]> change = tree.find(key);
@@ -265,10 +404,7 @@ public final class RowTable implements EntityTable, StoredRows {
     }
 
     private void used(byte[] value) {
-        Backing backing = context.backing();
-        if (backing != null) {
-            backing.memory().used(value.length);
-        }
+        holds(value.length);
     }
 
     /** Makes a write that is encoded already, such as one that a dry run has made to an equal table. */
@@ -288,7 +424,7 @@ public final class RowTable implements EntityTable, StoredRows {
     }
 
     private RowTable after(@Nullable Write last) {
-        return new RowTable(context, tree, size, rowBytes, footprint, index, last);
+        return knowing(gaps, new RowTable(context, tree, size, rowBytes, footprint, index, last));
     }
 
     /** The last write of the fold at a log index, if it has returned this table; otherwise null. */
@@ -317,17 +453,27 @@ public final class RowTable implements EntityTable, StoredRows {
         byte[] key = edit.key();
         byte[] after = edit.value();
         if (after == null) {
-            return new RowTable(context, tree, size, rowBytes, footprint, at);
+            return knowing(gaps, new RowTable(context, tree, size, rowBytes, footprint, at));
         }
         // After a fold that was not reused, an equal entity may have other bytes here than in the dry run.
         int before = replaced == null ? edit.lengthBefore() : Objects.requireNonNull(replaced.value()).length;
-        long rows = Row.isEntity(key) ? size + Integer.signum(after.length) - Integer.signum(before) : size;
+        int added = Integer.signum(after.length) - Integer.signum(before);
+        long rows = Row.isEntity(key) ? size + added : size;
         long bytes = rowBytes + Row.size(key, after) - Row.size(key, before);
         if (context.backing() == null) {
             KeyTree<byte[]> next = after.length == 0 ? tree.without(key) : tree.with(key, after, at);
-            return new RowTable(context, next, rows, bytes, Footprint.NONE, at);
+            return new RowTable(
+                    context,
+                    next,
+                    rows,
+                    bytes,
+                    CellKeys.isBelowEntity(key) ? footprint.plusCells(added) : footprint,
+                    at);
         }
-        return new RowTable(context, tree.with(key, after, at), rows, bytes, footprint.plus(key, replaced, after), at);
+        return knowing(
+                after.length == 0 ? gaps : gaps.splitAt(key),
+                new RowTable(
+                        context, tree.with(key, after, at), rows, bytes, footprint.plus(key, replaced, after), at));
     }
 
     private static long changeBytes(byte[] key, byte[] value) {
@@ -396,22 +542,26 @@ public final class RowTable implements EntityTable, StoredRows {
     public RowCursor unwatchedCursor(byte[] from) {
         Backing backing = context.backing();
         RowCursor stored = backing == null ? RowCursor.EMPTY : backing.unwatchedCursor(from);
-        return new MergedCursor(tree.from(from), stored);
+        return new MergedCursor(tree.from(from), stored, false);
     }
 
     public RowCursor cursor(byte[] from) {
+        return new MergedCursor(tree.from(from), storedRows(backing -> backing.cursor(from)), false);
+    }
+
+    private RowCursor storedRows(Function<Backing, RowCursor> opening) {
         Backing backing = context.backing();
         if (backing == null) {
-            return new MergedCursor(tree.from(from), RowCursor.EMPTY);
+            return RowCursor.EMPTY;
         }
-        RowCursor stored = backing.cursor(from);
+        RowCursor stored = opening.apply(backing);
         try {
             requireCurrent(backing);
         } catch (TableFailed outdated) {
             stored.close();
             throw outdated;
         }
-        return new MergedCursor(tree.from(from), stored);
+        return stored;
     }
 
     @Override
@@ -427,7 +577,7 @@ public final class RowTable implements EntityTable, StoredRows {
     @Override
     public void scanRows(String from, RowVisitor visitor) {
         try (RowCursor rows = cursor(from.getBytes(UTF_8))) {
-            for (Row row = rows.next(); row != null && Row.isEntity(row.key()); row = rows.next()) {
+            for (Row row = rows.next(); row != null && CellKeys.isOfFirstKind(row.key()); row = rows.next()) {
                 String key = new String(row.key(), UTF_8);
                 byte[] value = row.value();
                 used(value);
@@ -438,10 +588,14 @@ public final class RowTable implements EntityTable, StoredRows {
         }
     }
 
-    /** Adds a row's contents to a hash. Its bytes would not do, because another release may have written them. */
-    public void hash(Row row, Digest digest) {
-        Object entity = decode(new String(row.key(), UTF_8), row.value());
+    /**
+     * Adds a row's contents to a hash, and returns them. Its bytes would not do, because another release may have
+     * written them.
+     */
+    public Object hash(Row row, Digest digest) {
+        Object entity = decode(CellKeys.describe(row.key()), row.value());
         digest.bytes(row.key()).bytes(context.codec().hashState(entity, () -> false));
+        return entity;
     }
 
     private byte[] encode(String key, Object entity) {

@@ -260,6 +260,10 @@ final class DryRuns {
             state.fold(entry, null);
             return null;
         } catch (GrowthCheck.NoRoom full) {
+            if (payload instanceof Payload.Tick) {
+                port.report("stops building an index (the heap has no room for it)", full);
+                return new Payload.Held(payload, new ManagedState.SetAside(String.valueOf(full.getMessage())));
+            }
             return aborted(payload, Cause.BACKLOG_FULL, String.valueOf(full.getMessage()));
         } catch (TimerMustWait waits) {
             return new Payload.Held(payload, new ManagedState.Parked(waits.queue));

@@ -47,9 +47,9 @@ public final class ManagedRows {
         owner = NO_OWNER;
     }
 
-    /** The entry's fold has written the entity with this key. */
+    /** The entry's fold has written this key, which counts if it is that of an entity. */
     public void ownedBy(byte[] entity) {
-        owner = entity;
+        owner = Row.isEntity(entity) ? entity : owner;
     }
 
     /**

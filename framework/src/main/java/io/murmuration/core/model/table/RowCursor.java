@@ -2,7 +2,7 @@ package io.murmuration.core.model.table;
 
 import org.jspecify.annotations.Nullable;
 
-/** Reads rows in ascending order, as they were when it was created. One thread at a time may use it. */
+/** Reads rows in the order of their keys, as they were when it was created. One thread at a time may use it. */
 public interface RowCursor extends AutoCloseable {
     /** A cursor without rows. */
     RowCursor EMPTY = () -> null;

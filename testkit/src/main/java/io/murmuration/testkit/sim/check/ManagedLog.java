@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.check;
 
+import io.murmuration.core.apply.DiscardedRequests;
 import io.murmuration.core.apply.GrowthCheck;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.SentCommands;
@@ -19,6 +20,9 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
 import io.murmuration.testkit.sim.check.ManagedModel.Timer;
 import io.murmuration.testkit.sim.check.ManagedTally.Counted;
@@ -190,6 +194,7 @@ final class ManagedLog {
             tally.count(aborted.cause() == Cause.FOLD_THREW ? Counted.EXCEPTION : Counted.BACKLOG_FULL);
         }
         boolean keyReused = false;
+        boolean activates = false;
         failedResumesAllowed += payload instanceof Payload.Tick ? 0 : 2;
         if (payload instanceof Payload.Proposed proposed) {
             Intervention intervention = Intervention.of(proposed.command());
@@ -201,6 +206,12 @@ final class ManagedLog {
                 if (discarded != null) {
                     completed.put(discarded.id(), entry.id());
                     discards.add(entry.id());
+                    if (discarded.value() instanceof Carrier<?>) {
+                        model.schedule(new Timer(
+                                DiscardedRequests.TIMER_PREFIX + discarded.id(),
+                                time.elapsedMillis(),
+                                discarded.value()));
+                    }
                 }
             }
         } else if (payload instanceof Payload.Tick || payload instanceof Payload.Resume) {
@@ -213,6 +224,8 @@ final class ManagedLog {
             leaderEntries++;
             model.retention = set.retention();
         } else if (payload instanceof Payload.MembersSet set) {
+            activates =
+                    featureLevel < FeatureLevel.CHECKED_REPLAY || set.members().machineVersion() > model.version;
             configure(entry, set.members(), fold);
         } else if (entry.term() > term) {
             term = entry.term();
@@ -229,6 +242,10 @@ final class ManagedLog {
         if (fold != null) {
             perform(fold);
         }
+        if (featureLevel >= FeatureLevel.CHECKED_REPLAY && activates) {
+            beginIndexChanges();
+        }
+        RequestModel.requireNoneLost(state, model, entry.index());
         passed.add(new Passed(model.summary(), fold != null, keyReused));
     }
 
@@ -298,7 +315,13 @@ final class ManagedLog {
             require(
                     timer.command() instanceof Redeployment.Changing changing
                             ? !IntStream.range(0, group.releases().size()).allMatch(changing::isReadableBy)
-                            : group.hasEntities() && throwsIn(group.machine(), (Command<?>) timer.command(), meta),
+                            : (scarceMemory
+                                            && timer.command() == Maintenance.INDEX
+                                            && ((ManagedState.SetAside) held.hold())
+                                                    .why()
+                                                    .startsWith(GrowthCheck.REFUSAL))
+                                    || (group.hasEntities()
+                                            && throwsIn(group.machine(), (Command<?>) timer.command(), meta)),
                     Invariant.TIMER_ONCE,
                     () -> entry.id() + " sets " + timer + " aside, although every release reads it.");
         } else {
@@ -318,7 +341,7 @@ final class ManagedLog {
         Timer due = due(entry, payload);
         boolean expected = due == null
                 ? fold == null && aborted == null
-                : aborted != null || (fold != null && fold.command().equals(due.command()));
+                : aborted != null || (fold != null && fold.command().equals(RequestModel.foldedFor(due)));
         require(
                 expected,
                 Invariant.TIMER_ONCE,
@@ -389,6 +412,20 @@ final class ManagedLog {
         if (rises) {
             model.version = members.machineVersion();
             tally.count(Counted.VERSION);
+        }
+    }
+
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    private void beginIndexChanges() {
+        EntityState<?> declared =
+                EntityState.in(group.releases().get(group.releases().size() - 1).initial());
+        if (declared != null
+                && Maintenance.changesIndices(
+                        declared.with(
+                                Objects.requireNonNull(EntityState.in(state)).table()),
+                        model.version)) {
+            model.schedule(new Timer(Maintenance.INDEX.timer().key(), time.elapsedMillis(), Maintenance.INDEX));
+            mayTick = true;
         }
     }
 

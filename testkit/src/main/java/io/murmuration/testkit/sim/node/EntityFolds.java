@@ -8,8 +8,13 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.IndexCheck;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.spi.EntityState;
-import io.murmuration.machine.spi.EntityTable;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +31,9 @@ final class EntityFolds implements StateMachine.Observer {
     /** A fold or two may pass before a snapshot is running that the next ones wait for. */
     private static final int FOLDS_OVER_BUDGET_MAX = 3;
 
+    /** That check reads the whole table. */
+    private static final int INDEX_CHECK_INTERVAL = 16;
+
     private final SimNode node;
     private final Map<String, String> timerOwners = new HashMap<>();
 
@@ -33,7 +41,7 @@ final class EntityFolds implements StateMachine.Observer {
     private @Nullable Object live;
 
     private @Nullable Object plain;
-    private @Nullable String lastKey;
+    private List<byte[]> lastKeys = List.of();
 
     /** Whether a fold had written the table at the last fold. */
     private boolean written;
@@ -48,26 +56,39 @@ final class EntityFolds implements StateMachine.Observer {
         return Objects.requireNonNull(EntityState.in(state));
     }
 
-    /** Reads the whole table only after a snapshot or a restart. Otherwise a fold may have changed only its entity. */
+    /** Reads the whole table only after a snapshot or a restart. Otherwise it reads what the fold has written. */
     @Override
     @SuppressWarnings("ReferenceEquality") // comparing contents would read the table
     public void folded(Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
         Object plainBefore = plain != null && (before == live || isReused(before)) ? plain : node.detached(before);
         EntityState<?> after = entities(result.state());
-        EntityTable table = entities(plainBefore).table();
+        Cells table = (Cells) entities(plainBefore).table();
         Object own = node.environment().unwrapped(command);
         String key = after.schema().commands().isInstance(own) ? after.schema().keyOf(own) : null;
+        List<byte[]> keys = new ArrayList<>();
+        for (RowTable.Write write = ((RowTable) after.table()).writeAt(meta.index());
+                write != null;
+                write = write.earlier()) {
+            keys.add(write.edit().key());
+        }
+        for (byte[] each : keys) {
+            table = table.with(
+                    table.cell(each),
+                    node.disk().tables().inspect(() -> valueOf(after, each)).orElse(null),
+                    1);
+        }
         if (key != null) {
-            Object entity = node.disk().tables().inspect(() -> after.find(key)).orElse(null);
-            table = table.slot(key).with(entity, 1);
             requireOwnTimers(key, result.actions());
+        }
+        if (meta.index() % INDEX_CHECK_INTERVAL == 0) {
+            requireIndices(Kinds.of(after.schema()), table, meta);
         }
         if (table.size() != after.size()) {
             throw Invariant.SAME_STATE.violatedBy(node.name() + " counts " + after.size() + " entities at index "
                     + meta.index() + ", but has " + table.size() + ".");
         }
         requireBounded(Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
-        lastKey = key;
+        lastKeys = keys;
         written = Objects.requireNonNull(RowTable.of(after)).index() > 0;
         live = result.state();
         plain = EntityState.rewrapped(result.state(), after.with(table));
@@ -98,12 +119,36 @@ final class EntityFolds implements StateMachine.Observer {
 
     private Object lastChange(Object state) {
         return EntityState.rewrapped(
-                state, lastKey == null ? Optional.empty() : entities(state).find(lastKey));
+                state,
+                lastKeys.stream().map(key -> valueOf(entities(state), key)).toList());
+    }
+
+    private static Optional<Object> valueOf(EntityState<?> state, byte[] key) {
+        return Optional.of(((Cells) state.table()).cell(key))
+                .filter(Cells.Cell::exists)
+                .map(Cells.Cell::value);
+    }
+
+    private void requireIndices(Kinds kinds, Cells table, Meta meta) {
+        if (!kinds.needMaintenance()) {
+            return;
+        }
+        IndexCheck check = new IndexCheck(kinds);
+        table.scan(new byte[0], CellKeys.end(), false, cell -> {
+            check.add(cell.key(), cell.value());
+            return true;
+        });
+        if (check.mismatch() != null) {
+            throw Invariant.INDEX_MATCHES.violatedBy(
+                    node.name() + " at index " + meta.index() + ": " + check.mismatch());
+        }
     }
 
     private void requireOwnTimers(String key, List<Action> actions) {
         for (Action action : actions) {
-            String owner = action instanceof Action.Emit ? null : timerOwners.putIfAbsent(action.key(), key);
+            String owner = action instanceof Action.Emit || action.equals(Maintenance.SWEEP.timer())
+                    ? null
+                    : timerOwners.putIfAbsent(action.key(), key);
             if (owner != null && !owner.equals(key)) {
                 throw Invariant.TIMER_ONCE.violatedBy(
                         "The entities " + owner + " and " + key + " share the timer " + action.key() + ".");

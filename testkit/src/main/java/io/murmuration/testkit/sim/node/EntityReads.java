@@ -4,6 +4,7 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,11 @@ public final class EntityReads {
 
     @SuppressWarnings("unchecked") // the state is that of this machine
     private static <S> Object answer(StateMachine<S> machine, Object state, Query<?> query) {
-        return machine.answer((S) state, query);
+        try {
+            return machine.answer((S) state, query);
+        } catch (EntityRefused refused) {
+            return String.valueOf(refused.getMessage()); // for example, an index is being built
+        }
     }
 
     private static void requirePage(SimRandom random, EntityState<?> live, EntityState<?> plain) {

@@ -5,6 +5,7 @@ import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.Intervention.Kind;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record OperatorCall(Kind kind, String key) implements Command<Void> {
     /** Takes the id of an effect from a node's list, as an operator does. That list may be stale. */
-    Intervention on(@Nullable Machine<?> listed) {
+    Intervention on(@Nullable Machine<?> listed, SimCodec codec) {
         if (listed == null || !(kind == Kind.RETRY_EFFECT || kind == Kind.DISCARD_EFFECT)) {
             return new Intervention(kind, ManagedState.Timer.idOf(key));
         }
@@ -24,6 +25,9 @@ public record OperatorCall(Kind kind, String key) implements Command<Void> {
                 kind,
                 listed.managed().effects().stream()
                         .filter(effect -> effect.key().equals(key))
+                        // Discarding that too would give up the answer on purpose.
+                        .filter(effect -> !(codec.decode(effect.value()) instanceof Response<?, ?> answer
+                                && answer.status() == Response.Status.UNKNOWN))
                         .reduce((one, next) -> last ? next : one)
                         .map(effect -> effect.id().toString())
                         .orElse(""));

@@ -65,7 +65,7 @@ final class SimCaller implements Executor {
         if (call.adminRequest != null) {
             return submitter.order(call.adminRequest, timeout);
         } else if (command instanceof OperatorCall operator) {
-            Encoded order = codec.asked(call, node.disk().tables().inspect(() -> operator.on(node.machine())));
+            Encoded order = codec.asked(call, node.disk().tables().inspect(() -> operator.on(node.machine(), codec)));
             return submitter.call(
                     timeout, at -> new GatewayMessage.Ask(order, at.askedAt(), at.deadline(), at.outcome()));
         } else if (command != null) {

@@ -2,8 +2,11 @@ package io.murmuration.testkit.sim.node;
 
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,5 +85,13 @@ public record SimGroup(
      */
     public SimGroup foundedBy(int count) {
         return new SimGroup(name, names, names.subList(0, count), releases, codec, electionTimeout, laws);
+    }
+
+    /** Whether a release has kinds, tables, indices or requests, which are refused below feature level 6. */
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    public boolean hasRows() {
+        return releases.stream()
+                .flatMap(release -> Stream.ofNullable(EntityState.in(release.initial())))
+                .anyMatch(entities -> !Kinds.of(entities.schema()).arePlain());
     }
 }

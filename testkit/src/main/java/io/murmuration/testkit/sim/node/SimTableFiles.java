@@ -147,6 +147,12 @@ final class SimTableFiles implements TableFiles {
         }
 
         @Override
+        public RowCursor range(byte[] from, byte[] until, boolean descending) {
+            requireUsable();
+            return new SimCursor(rows.between(from, until, descending));
+        }
+
+        @Override
         public void write(List<Row> batch) {
             requireUsable();
             disk.requireRoom();

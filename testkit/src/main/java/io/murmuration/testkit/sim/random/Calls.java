@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.testkit.sim.Call;
 import io.murmuration.testkit.sim.Call.Outcome;
 import io.murmuration.testkit.sim.node.SimCall;
@@ -10,6 +11,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the simulator's calls to workloads and listeners. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class Calls {
     private Calls() {}
 
@@ -29,6 +31,14 @@ final class Calls {
         } else if (!answered) {
             reason = told == null ? "The run ended first." : told.toString();
         }
+        if (reason == null && told != null && query != null) {
+            try {
+                told = answer.apply(told);
+            } catch (EntityRefused refused) {
+                reason = refused.getMessage();
+                status = SimCall.Status.FAILED;
+            }
+        }
         return new Call(
                 group,
                 caller,
@@ -40,7 +50,7 @@ final class Calls {
                 outcome(status, reason != null),
                 call.index,
                 call.foldedAt,
-                reason != null || told == null ? null : query == null ? told : answer.apply(told),
+                reason != null ? null : told,
                 reason,
                 call.key,
                 call.rejection,

@@ -6,10 +6,12 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
-import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.testkit.sim.engine.SimEngine;
@@ -23,6 +25,7 @@ import io.murmuration.testkit.sim.shards.TracedService.Parcel;
 import io.murmuration.testkit.sim.shards.TracedService.Traced;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -201,10 +204,23 @@ final class ServiceChecker implements SimObserver {
     }
 
     /** A page was read after these histories had been seen. A rewritten shard may have had any state. */
-    void paged(KeyRange range, Page<Object> page, List<History> floors) {
-        if (hasForked()) {
-            return;
+    void paged(TracedService.Browse browse, Page<Object> page, List<History> floors) {
+        if (!hasForked()) {
+            PageChecker.require(browse.source(), browse.range(), page, statesSince(floors));
         }
+    }
+
+    /** Whether a shard may have refused a page, as it does while an index is being built. */
+    boolean mayRefuse(TracedService.Browse browse, List<History> floors) {
+        Collection<Object> candidates = hasForked()
+                ? states.values()
+                : statesSince(floors).stream().flatMap(List::stream).toList();
+        return candidates.stream()
+                .anyMatch(state -> PageChecker.entries(browse.source(), browse.range(), state)
+                        .isEmpty());
+    }
+
+    private List<List<Object>> statesSince(List<History> floors) {
         List<List<Object>> candidates = new ArrayList<>();
         for (int shard = 0; shard < longest.length; shard++) {
             List<Object> ofShard = new ArrayList<>();
@@ -214,7 +230,7 @@ final class ServiceChecker implements SimObserver {
             }
             candidates.add(ofShard);
         }
-        PageChecker.require(range, page, candidates);
+        return candidates;
     }
 
     /** {@link #seen(int)} of each shard. */
@@ -270,7 +286,16 @@ final class ServiceChecker implements SimObserver {
         shards.forEach(shard -> contents.add(shard.content()));
         contents.forEach(this::requireSnapshot);
         if (inconsistent.isEmpty() || isConsistentCut(shards)) {
+            contents.forEach(ServiceChecker::requireAnswered);
             run.atEnd().forEach(law -> require(law, List.copyOf(contents), "at the end"));
+        }
+    }
+
+    private static void requireAnswered(Object state) {
+        if (state instanceof EntityState<?> entities
+                && !Carrier.awaitedIn((Cells) entities.table()).isEmpty()) {
+            throw Invariant.ANSWER_ONCE.violatedBy(
+                    "All commands are delivered, but a request in " + state + " has no answer.");
         }
     }
 
@@ -303,8 +328,10 @@ final class ServiceChecker implements SimObserver {
     private void requireSnapshot(Object state) {
         encodes(state, codec -> codec.encodeState(EntityState.withoutTable(state), Integer.MAX_VALUE));
         if (state instanceof EntityState<?> entities) {
-            entities.table().scan("", (key, entity, bytes) -> {
-                encodes(entity.get(), codec -> codec.encodeEntity(entity.get()));
+            ((Cells) entities.table()).scan(new byte[0], CellKeys.end(), false, cell -> {
+                if (CellKeys.holdsValue(cell.key())) {
+                    encodes(cell.value(), codec -> codec.encodeEntity(cell.value()));
+                }
                 return true;
             });
         }

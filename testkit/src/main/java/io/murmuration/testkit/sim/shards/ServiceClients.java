@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,8 @@ final class ServiceClients {
         private final History floor;
         private @Nullable Asked asked;
         private @Nullable Query<?> query;
+
+        BooleanSupplier mustNotFail = () -> false;
         private @Nullable String key;
         private long timeoutNanos;
         private long endedAt;
@@ -182,8 +185,9 @@ final class ServiceClients {
         Request request = request(caller, process, ALL_SHARDS);
         request.query = browse.query();
         List<History> floors = simulation.checker().seen();
+        request.mustNotFail = () -> !simulation.checker().mayRefuse(browse, floors);
         await(request, process.service().query(browse, timeout(request)).thenApply(browsed -> {
-            engine.checked(() -> simulation.checker().paged(browse.range(), browsed.page(), floors));
+            engine.checked(() -> simulation.checker().paged(browse, browsed.page(), floors));
             return new Answer(browsed.reply(), null, null, History.EMPTY);
         }));
     }
@@ -261,7 +265,7 @@ final class ServiceClients {
             if (reply != null && (request.asked != null || request.query != null)) {
                 simulation.checker().encodes(reply, codec -> codec.encode(reply));
             }
-        } else if (cause instanceof NotAppliedException.QueryFailed && request.shard == ALL_SHARDS) {
+        } else if (cause instanceof NotAppliedException.QueryFailed && request.mustNotFail.getAsBoolean()) {
             throw Invariant.TRUE_READ.violatedBy(request + " failed: " + cause.getMessage());
         } else if (cause instanceof NotAppliedException || cause instanceof OutcomeUnknownException) {
             request.reason = cause.getMessage();

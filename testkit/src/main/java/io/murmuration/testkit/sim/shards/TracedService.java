@@ -13,6 +13,7 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.InheritedLimits;
 import io.murmuration.machine.internal.PageQuery;
+import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
 import io.murmuration.sharding.ShardSettings;
@@ -54,6 +55,10 @@ final class TracedService {
         static @Nullable Browse of(StateMachine<?> machine, Query<?> query) {
             var parts = PageQuery.of(machine, (Query<Object>) query);
             return parts == null ? null : new Browse((Query<Object>) query, parts);
+        }
+
+        PageSource source() {
+            return parts.source().apply(query);
         }
 
         KeyRange range() {
@@ -164,6 +169,7 @@ final class TracedService {
                 .answering(
                         Browse.class,
                         new PageQuery<Traced, Object, Browse, Browsed>(
+                                Browse::source,
                                 Browse::range,
                                 (page, browse) -> new Browsed(
                                         page, browse.parts().answer().apply(page, browse.query()))))

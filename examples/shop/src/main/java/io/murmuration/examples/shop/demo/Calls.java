@@ -1,0 +1,74 @@
+package io.murmuration.examples.shop.demo;
+
+import io.murmuration.GroupClient;
+import io.murmuration.NotAppliedException;
+import io.murmuration.OutcomeUnknownException;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Query;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Blocking calls that outlast a failover. */
+final class Calls {
+    static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private static final Duration ATTEMPT = Duration.ofSeconds(20);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private Calls() {}
+
+    /** Applies a command once, by repeating it with one idempotency key until its outcome is definite. */
+    static <R> R ask(GroupClient shop, Command<R> command) {
+        String key = UUID.randomUUID().toString();
+        return retried(timeout -> shop.ask(key, command, timeout));
+    }
+
+    static <R> R query(GroupClient shop, Query<R> query) {
+        return retried(timeout -> shop.query(query, timeout));
+    }
+
+    /** The request must be safe to repeat, and receives the timeout of its attempt. */
+    static <R> R retried(Function<Duration, CompletionStage<R>> request) {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                return request.apply(ATTEMPT).toCompletableFuture().join();
+            } catch (CompletionException failure) {
+                Throwable cause = failure.getCause();
+                boolean passes = cause instanceof OutcomeUnknownException
+                        || cause instanceof TimeoutException
+                        || cause instanceof NotAppliedException.Overloaded
+                        || cause instanceof NotAppliedException.NoLeader
+                        || cause instanceof NotAppliedException.SessionEnded;
+                if (!passes || !pause(start)) {
+                    throw cause instanceof RuntimeException unchecked ? unchecked : failure;
+                }
+            }
+        }
+    }
+
+    /** Polls a value until it satisfies a condition. */
+    static <T> T until(String otherwise, Supplier<T> read, Predicate<T> holds) {
+        long start = System.nanoTime();
+        while (true) {
+            T value = read.get();
+            if (holds.test(value)) {
+                return value;
+            } else if (!pause(start)) {
+                throw new IllegalStateException(otherwise + ": " + value);
+            }
+        }
+    }
+
+    private static boolean pause(long start) {
+        LockSupport.parkNanos(PAUSE.toNanos());
+        return System.nanoTime() - start < PATIENCE.toNanos();
+    }
+}

@@ -1,0 +1,22 @@
+package io.murmuration.examples.shop.demo;
+
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.testkit.jvm.JvmChild;
+import io.murmuration.tool.MurmurationCommand;
+
+/** Runs a node of the shop, or the {@code murmuration verify} command, until the demo exits. */
+final class DemoNode {
+    private DemoNode() {}
+
+    public static void main(String[] arguments) {
+        JvmChild.endWithParent();
+        if (arguments[0].equals("verify")) {
+            MurmurationCommand.main(arguments);
+        } else {
+            MurmurationNode.run(arguments, node -> node.start(Cluster.SERVICE));
+            JvmChild.ready("");
+        }
+    }
+}

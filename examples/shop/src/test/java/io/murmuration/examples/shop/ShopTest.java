@@ -1,0 +1,92 @@
+package io.murmuration.examples.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.examples.shop.Customer.Cancel;
+import io.murmuration.examples.shop.Customer.Orders;
+import io.murmuration.examples.shop.Customer.OrdersOf;
+import io.murmuration.examples.shop.Customer.Pay;
+import io.murmuration.examples.shop.Customer.Place;
+import io.murmuration.examples.shop.Order.Status;
+import io.murmuration.examples.shop.Product.OutOfStock;
+import io.murmuration.examples.shop.Product.Reserve;
+import io.murmuration.examples.shop.Product.Restock;
+import io.murmuration.examples.shop.Product.ShowProduct;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.KeyRange;
+import io.murmuration.testkit.ShardedTestKit;
+import io.murmuration.testkit.StateMachineTestKit;
+import io.murmuration.testkit.sim.Report;
+import io.murmuration.testkit.sim.SimulatedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+final class ShopTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final ShardedTestKit<Entities<Customer>> stocked =
+            StateMachineTestKit.of(Shop.service(3)).given(new Restock("tea", 300, 5), new Restock("cup", 900, 1));
+
+    private static Order orderIn(ShardedTestKit<?> shop) {
+        return shop.answer(new OrdersOf("ann", Optional.empty(), Optional.empty()))
+                .values()
+                .get(0);
+    }
+
+    private static void assertState(ShardedTestKit<?> shop, Status status, int tea) {
+        assertThat(shop.answer(new Orders(status, Optional.empty())).values()).containsExactly(orderIn(shop));
+        assertThat(shop.answer(new ShowProduct("tea")).stock()).isEqualTo(tea);
+    }
+
+    @Test
+    void anOrderKeepsItsStockOnlyIfItIsPaidInTime() {
+        var unpaid = stocked.given(new Place("ann", Map.of("tea", 2, "cup", 1), HOUR))
+                .deliverAll();
+        assertThat(orderIn(unpaid).total()).isEqualTo(1_500);
+        assertState(unpaid, Status.UNPAID, 3);
+        assertState(
+                unpaid.given(new Pay("ann", orderIn(unpaid).id())).passing(HOUR).deliverAll(), Status.PAID, 3);
+        assertState(unpaid.passing(HOUR).deliverAll(), Status.EXPIRED, 5);
+    }
+
+    @Test
+    void oneMissingProductReleasesTheOthers() {
+        // sample test begins
+        var placed = stocked.given(new Place("ann", Map.of("tea", 2, "cup", 2), HOUR));
+        var reserve = new Reserve("cup", orderIn(placed).id(), 2);
+        var settled = placed.whenDelivered(reserve, then -> then.thenRejectedWith(new OutOfStock("cup", 1)))
+                .deliverAll();
+        // sample test ends
+        assertState(settled, Status.OUT_OF_STOCK, 5);
+    }
+
+    @Test
+    void anOrderCanBeCancelledBeforeItsReservationsArrive() {
+        var placed = stocked.given(new Place("ann", Map.of("tea", 2), HOUR));
+        assertState(placed.given(new Cancel("ann", orderIn(placed).id())).deliverAll(), Status.CANCELLED, 5);
+    }
+
+    @Test
+    @Tag("slow")
+    void nothingIsOversoldUnderFaults() {
+        for (var cluster : List.of(SimulatedCluster.of(Shop.machine()), SimulatedCluster.of(Shop.service(3)))) {
+            Report report = cluster.always(
+                            "no stock is negative",
+                            shop -> shop.kind("products", Product.class).page(KeyRange.all()).entries().stream()
+                                    .allMatch(product -> product.entity().stock() >= 0))
+                    .lasting(Duration.ofSeconds(4))
+                    .runSeeds(
+                            1,
+                            3,
+                            seed -> (random, caller) -> random.nextBoolean()
+                                    ? new Restock("p" + random.nextInt(3), 1, 1)
+                                    : new Place(
+                                            "c" + caller, Map.of("p" + random.nextInt(3), 2), Duration.ofSeconds(1)));
+            assertThat(report.answered()).isGreaterThan(20);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.murmuration.core.apply.entities;
+
+import io.murmuration.machine.spi.KeyTree;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ranges of a {@link RowTable} in which scans have found only deletions. Those stay in its tree for long, so without
+ * this, each read of the head of a queue would pay for all that has left it. It never affects a result. Immutable.
+ *
+ * @param ends disjoint ranges: the first key after each, by its lowest key
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+record Gaps(KeyTree<byte[]> ends, int count) {
+    static final Gaps NONE = new Gaps(KeyTree.empty(), 0);
+
+    /** Fewer deletions are passed faster than a cursor is opened behind them. */
+    static final int DELETIONS_MIN = 16;
+
+    private static final int COUNT_MAX = 256;
+
+    static byte[] after(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
+
+    KeyTree.@Nullable Node<byte[]> containing(byte[] key) {
+        if (count == 0) {
+            return null;
+        }
+        var below = ends.between(new byte[0], after(key), true);
+        KeyTree.Node<byte[]> gap = below.hasNext() ? below.next() : null;
+        return gap != null && Arrays.compareUnsigned(key, gap.value()) < 0 ? gap : null;
+    }
+
+    /** Adds a range, and merges it with those that it overlaps. */
+    Gaps with(byte[] from, byte[] until) {
+        KeyTree.Node<byte[]> first = containing(from);
+        byte[] start = first == null ? from : first.key();
+        byte[] end = until;
+        Gaps rest = this;
+        for (var covered = ends.between(start, until, false); covered.hasNext(); ) {
+            KeyTree.Node<byte[]> gap = covered.next();
+            end = Arrays.compareUnsigned(gap.value(), end) > 0 ? Objects.requireNonNull(gap.value()) : end;
+            rest = rest.minus(gap.key());
+        }
+        return rest.plus(start, end);
+    }
+
+    /** A row has been added. */
+    Gaps splitAt(byte[] key) {
+        KeyTree.Node<byte[]> gap = containing(key);
+        return gap == null
+                ? this
+                : minus(gap.key()).plus(gap.key(), key).plus(after(key), Objects.requireNonNull(gap.value()));
+    }
+
+    private Gaps minus(byte[] from) {
+        return new Gaps(ends.without(from), count - 1);
+    }
+
+    private Gaps plus(byte[] from, byte[] until) {
+        if (Arrays.compareUnsigned(from, until) >= 0) {
+            return this;
+        }
+        return count == COUNT_MAX ? NONE.plus(from, until) : new Gaps(ends.with(from, until, 0), count + 1);
+    }
+}

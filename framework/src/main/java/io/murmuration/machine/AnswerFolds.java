@@ -1,0 +1,77 @@
+package io.murmuration.machine;
+
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.Kind;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.Response;
+import io.murmuration.machine.spi.EntityState;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The folds of requests and their answers. Replay depends on all of this. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+final class AnswerFolds {
+    private AnswerFolds() {}
+
+    /** Adds them to a machine with the given folds. */
+    @SuppressWarnings({"unchecked", "rawtypes"}) // a class literal has no type arguments
+    static <E> void addTo(
+            StateMachine.Builder<Entities<E>> machine, Map<Class<?>, Fold<Entities<E>, Object, Object>> folds) {
+        Fold<Entities<E>, Request<?>, Void> requests = (state, request, meta) -> receive(folds, state, request, meta);
+        Fold<Entities<E>, Response<?, ?>, Void> responses = AnswerFolds::answer;
+        machine.on((Class) Request.class, (Fold) requests)
+                .on((Class) Response.class, (Fold) responses)
+                .emitting(Carrier.class);
+    }
+
+    /** Applies a requested command, and sends its answer in the same step. */
+    private static <E> Applied<Entities<E>, Void> receive(
+            Map<Class<?>, Fold<Entities<E>, Object, Object>> folds, Entities<E> state, Request<?> request, Meta meta) {
+        Applied<Entities<E>, Object> result;
+        try {
+            result = Objects.requireNonNull(folds.get(request.commandType())).apply(state, request.command(), meta);
+        } catch (RuntimeException thrown) {
+            if (!Refusals.isOfInput(thrown)) {
+                throw thrown;
+            }
+            // A retry would not help, and would hold up the later requests of its key.
+            result = Applied.rejected(state, String.valueOf(thrown.getMessage()));
+        }
+        StateMachine.requireDeclaredRejection(request.commandType(), result.rejection());
+        Response<?, ?> response = result.reason() == null
+                ? request.answered(Response.Status.ACCEPTED, result.reply())
+                : request.answered(Response.Status.REJECTED, result.rejection());
+        return new Applied<Entities<E>, Void>(result.state(), null, result.reason(), null, result.actions())
+                .withActions(List.of(response.emit()));
+    }
+
+    /** Applies the first answer to a request. A request that was discarded during its delivery gets two. */
+    @SuppressWarnings("unchecked") // the builder has checked the types
+    private static <E> Applied<Entities<E>, Void> answer(Entities<E> entities, Response<?, ?> response, Meta meta) {
+        if (response.status() == Response.Status.ABANDONED) {
+            return Applied.of(entities);
+        }
+        if (response.status() == Response.Status.DISCARDED) {
+            return Applied.of(entities)
+                    .withActions(List.of(
+                            response.answered(Response.Status.UNKNOWN, null).emit()));
+        }
+        EntityState<E> state = (EntityState<E>) entities;
+        Cells cells = (Cells) state.table();
+        Cells.Cell pending = cells.cell(response.pendingKey());
+        if (!pending.exists()) {
+            return Applied.of(entities);
+        }
+        Kind kind = Kinds.of(state.schema()).named(response.kind());
+        var fold = (Answer.Fold<E, Object, Object>) kind.answerFold(response.commandType());
+        Applied<Entities<E>, Void> result = new EntityFold<E, Object, Void>(
+                        (entity, rows, any, at) -> fold.apply(entity, rows, response.command(), response.answer(), at))
+                .apply(state.with(cells.with(pending, null, meta.index())), kind, response.sender(), response, meta);
+        // Nobody receives the value of a rejection.
+        return new Applied<>(result.state(), null, result.reason(), null, result.actions());
+    }
+}

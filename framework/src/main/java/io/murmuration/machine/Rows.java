@@ -1,0 +1,98 @@
+package io.murmuration.machine;
+
+import java.util.Optional;
+
+/**
+ * The rows of one entity during one fold or query. A fold sees its own changes. They take effect together with its
+ * result, unless it throws or rejects its command. Not thread-safe.
+ *
+ * <p>A fold may read 10,000 rows and write 1,000, with 4 MiB each way and 128 KiB in one row. A query may read as much.
+ * Beyond that, or if any other call here fails, the command or query is refused, even if it catches the exception.
+ *
+ * @since 0.4.0
+ */
+public interface Rows {
+    /**
+     * {@return a row, if it exists}
+     *
+     * @param table a table of this entity's kind
+     * @param key the row's key
+     * @param <T> the type of the row
+     */
+    <T> Optional<T> find(Table<T> table, String key);
+
+    /**
+     * {@return the first of this entity's rows in a range}
+     *
+     * @param range a range of a table of this entity's kind, or of one of that table's indices
+     * @param <T> the type of a row
+     */
+    <T> RowPage<T> page(RowRange<T> range);
+
+    /**
+     * {@return whether an index can be read} That is false until one that was {@linkplain Index#addedIn added} is built
+     * in this entity's group.
+     *
+     * @param index a declared index
+     */
+    boolean isComplete(Index<?, ?> index);
+
+    /**
+     * Adds or replaces a row. The entity exists from then on, even if it equals the initial one.
+     *
+     * @param table a table of this entity's kind
+     * @param key 1 to {@link Keys#LENGTH_MAX} characters of valid Unicode
+     * @param row the row
+     * @param <T> the type of the row
+     */
+    <T> void put(Table<T> table, String key, T row);
+
+    /**
+     * Deletes a row, if it exists.
+     *
+     * @param table a table of this entity's kind
+     * @param key the row's key
+     */
+    void delete(Table<?> table, String key);
+
+    /**
+     * A {@link io.murmuration.machine.Fold} that also receives its entity's rows.
+     *
+     * @param <E> the type of the entity
+     * @param <C> the type of the command
+     * @param <R> the type of the reply
+     * @since 0.4.0
+     */
+    @FunctionalInterface
+    interface Fold<E, C, R> {
+        /**
+         * {@return the next entity, with a reply or a rejection}
+         *
+         * @param entity the current entity
+         * @param rows its rows
+         * @param command the command
+         * @param meta the entry's index, term and time
+         */
+        Applied<E, R> apply(E entity, Rows rows, C command, Meta meta);
+    }
+
+    /**
+     * Answers a query from an entity and its rows.
+     *
+     * @param <E> the type of the entity
+     * @param <Q> the type of the query
+     * @param <R> the type of the reply
+     * @since 0.4.0
+     */
+    @FunctionalInterface
+    interface Reader<E, Q, R> {
+        /**
+         * {@return the reply}
+         *
+         * @param entity the entity, or the initial one if it does not exist
+         * @param rows its rows, which cannot be changed
+         * @param query the query
+         */
+        R apply(E entity, Rows rows, Q query);
+    }
+}

@@ -1,0 +1,55 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.spi.EntityTable;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable table of entities as one sorted map, which also holds their rows and indices; see {@link CellKeys}.
+ * Reads may block.
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public interface Cells extends EntityTable {
+    /** A key, with the value that it had when it was read. */
+    interface Cell {
+        /** The key, which must not be modified. */
+        byte[] key();
+
+        /** Whether the key has a value. */
+        boolean exists();
+
+        /** Decodes the value, which must exist. */
+        Object value();
+
+        /** The encoded value; empty if there is none, or the table holds objects. */
+        byte[] stored();
+    }
+
+    /** Looks up a key. */
+    Cell cell(byte[] key);
+
+    /** Replaces a cell that has not changed since it was read, at a log index. Null deletes it. */
+    Cells with(Cell cell, @Nullable Object value, long index);
+
+    /** Visits the cells from one key to before another, until the visitor returns false. Returns that cell, or null. */
+    @Nullable
+    Cell scan(byte[] from, byte[] until, boolean descending, Predicate<Cell> continues);
+
+    /** Visits the cells whose keys have a prefix, in ascending order. */
+    default @Nullable Cell scanPrefix(byte[] prefix, Predicate<Cell> continues) {
+        return scan(prefix, CellKeys.endOf(prefix), false, continues);
+    }
+
+    /** Whether a fold may be refused for sizes in bytes, which differ between releases. */
+    default boolean isDryRun() {
+        return false;
+    }
+
+    /** The size of the value that the last {@link #with} has stored, or 0. */
+    default int writtenBytes() {
+        return 0;
+    }
+
+    /** The current fold or query may hold this many bytes of rows in decoded form. It may have to wait for memory. */
+    default void holds(int bytes) {}
+}

@@ -1,0 +1,300 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.Index;
+import io.murmuration.machine.Keys;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.Page;
+import io.murmuration.machine.RowPage;
+import io.murmuration.machine.RowRange;
+import io.murmuration.machine.Rows;
+import io.murmuration.machine.Table;
+import io.murmuration.machine.internal.CellKeys.Space;
+import io.murmuration.machine.internal.Cells.Cell;
+import io.murmuration.machine.spi.EntityTable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The implementation of {@link Rows}. Its limits in rows hold on every replica. Those in bytes hold only in dry runs
+ * and queries, because sizes differ between releases. Not thread-safe.
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public final class EntityRows implements Rows {
+    private static final int READS_MAX = 10_000;
+    private static final int WRITES_MAX = 1_000;
+    private static final int BYTES_MAX = 4 << 20;
+    private static final int ROW_BYTES_MAX = 128 << 10;
+
+    private static final ThreadLocal<Boolean> BELOW_LEVEL = ThreadLocal.withInitial(() -> false);
+
+    private final Kinds kinds;
+    private final Kind kind;
+    private final String entity;
+    private final EntityTable initial;
+
+    /** Null in a query. */
+    private final @Nullable Meta meta;
+
+    // Created on demand, because most folds use no rows.
+    private @Nullable CellWriter writer;
+    private @Nullable Map<String, String> generations;
+
+    /** The row that was found last, unless something was written since. */
+    private @Nullable Cell found;
+
+    private @Nullable RuntimeException failure;
+    private int reads;
+    private int writes;
+    private long readBytes;
+    private long heldBytes = PageQuery.BYTES_MAX / 2;
+    private boolean hasPut;
+
+    /** The rows of an entity, for a fold or, without {@code meta}, for a query. */
+    public EntityRows(Kinds kinds, Kind kind, String entity, EntityTable table, @Nullable Meta meta) {
+        this.kinds = kinds;
+        this.kind = kind;
+        this.entity = entity;
+        this.initial = table;
+        this.meta = meta;
+    }
+
+    /** The table with the changes so far. */
+    public EntityTable table() {
+        return writer == null ? initial : writer.cells();
+    }
+
+    /** Whether the fold has put a row. */
+    public boolean hasPut() {
+        return hasPut;
+    }
+
+    /** Throws the first failure again. It may be local to this replica, so no fold may catch it and continue. */
+    public void requireIntact() {
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /** Undoes all changes. */
+    public void rollBack() {
+        writer = null;
+        hasPut = false;
+    }
+
+    @Override
+    public <T> Optional<T> find(Table<T> table, String key) {
+        return guarded(() -> {
+            TableSpec<T> spec = (TableSpec<T>) table;
+            Relation relation = own(spec.name());
+            Cell cell = Keys.isValid(key) ? cell(relation, key) : null;
+            found = cell;
+            countRead(cell == null ? 0 : cell.stored().length);
+            return cell != null && cell.exists() ? Optional.of(spec.type().cast(cell.value())) : Optional.empty();
+        });
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // put has checked the type
+    public <T> RowPage<T> page(RowRange<T> range) {
+        return guarded(() -> {
+            RangeSpec<T> spec = RangeSpec.of(range);
+            PageSource source = spec.source();
+            if (source.table().isEmpty()) {
+                throw Refusals.of("The index " + source.index() + " spans entities. Read it with pagingRows.");
+            }
+            Relation table = own(source.table());
+            List<Page.Entry<T>> entries = new ArrayList<>();
+            long before = readBytes;
+            PageSource.Visitor filler = (position, cell, bytes) -> {
+                if (PageQuery.isFull(
+                        entries.size(),
+                        meta == null ? readBytes - before + bytes : 0,
+                        spec.positions().limit())) {
+                    return false;
+                }
+                countRead(bytes);
+                return entries.add(new Page.Entry<>(position, (T) cell.value()));
+            };
+            Optional<String> next = new PageScan(source, kinds, cells(), spec.positions(), filler)
+                    .within(table, entity, generation(table));
+            if (entries.isEmpty()) {
+                countRead(0);
+            }
+            return spec.rowsOf(new Page<>(entries, next), entity);
+        });
+    }
+
+    @Override
+    public boolean isComplete(Index<?, ?> index) {
+        return guarded(() -> {
+            IndexSpec<?, ?> spec = (IndexSpec<?, ?>) index;
+            countRead(0);
+            Relation relation = kinds.relationOfIndex(spec.id);
+            return Catalog.read(cells(), relation).isComplete(spec.id, relation, cells());
+        });
+    }
+
+    @Override
+    public <T> void put(Table<T> table, String key, T row) {
+        hasPut = guarded(() -> {
+            Relation relation = own(((TableSpec<T>) table).name());
+            if (!Keys.isValid(key)) {
+                throw Refusals.ofInput(
+                        "The key of a row of " + relation.name() + " must have 1 to " + Keys.LENGTH_MAX
+                                + " characters of valid Unicode.",
+                        null);
+            }
+            if (!relation.type().isInstance(row)) {
+                throw Refusals.of("A row of " + relation.name() + " must be a "
+                        + relation.type().getSimpleName() + ", and not null.");
+            }
+            return write(relation, key, row);
+        });
+    }
+
+    @Override
+    public void delete(Table<?> table, String key) {
+        var unused = guarded(() -> Keys.isValid(key) && write(own(((TableSpec<?>) table).name()), key, null));
+    }
+
+    private boolean write(Relation table, String key, @Nullable Object row) {
+        require(++writes, WRITES_MAX, "writes more than %,d rows");
+        int bytes = writer().setRow(table, cell(table, key), row);
+        found = null;
+        if (cells().isDryRun()) {
+            if (bytes > ROW_BYTES_MAX) {
+                throw Refusals.of(String.format(
+                        Locale.ROOT,
+                        "The row %s of %s has %,d bytes, and the limit is %,d. Split it.",
+                        key,
+                        table.name(),
+                        bytes,
+                        ROW_BYTES_MAX));
+            }
+            require(writer().bytes(), BYTES_MAX, "writes more than %,d bytes of rows and index entries");
+        }
+        reserveMemory();
+        return true;
+    }
+
+    private void countRead(int bytes) {
+        require(++reads, READS_MAX, "reads more than %,d rows");
+        readBytes += bytes;
+        if (meta == null || cells().isDryRun()) {
+            require(readBytes, BYTES_MAX, "reads more than %,d bytes of rows");
+        }
+        reserveMemory();
+    }
+
+    private void reserveMemory() {
+        long bytes = readBytes + (writer == null ? 0 : writer.bytes());
+        if (bytes > 2 * heldBytes) {
+            heldBytes = bytes;
+            cells().holds((int) Math.min(bytes, BYTES_MAX));
+        }
+    }
+
+    private void require(long used, int limit, String excess) {
+        if (used > limit) {
+            String why = "The " + (meta == null ? "query" : "fold") + " of the entity " + entity + " "
+                    + String.format(Locale.ROOT, excess, limit) + ". Split the work into several steps.";
+            throw limit == BYTES_MAX ? Refusals.of(why) : Refusals.ofInput(why, null);
+        }
+    }
+
+    private <T> T guarded(Supplier<T> operation) {
+        requireIntact();
+        try {
+            return operation.get();
+        } catch (RuntimeException thrown) {
+            failure = thrown;
+            throw thrown;
+        }
+    }
+
+    private Relation own(String name) {
+        Relation table = kinds.table(name);
+        if (!table.kind().equals(kind.name())) {
+            throw Refusals.of("The table " + name + " belongs to another kind of entity. Send that entity a request.");
+        }
+        return table;
+    }
+
+    private Cell cell(Relation table, String row) {
+        byte[] key = Space.ROW.key(table.name(), entity, generation(table), row);
+        return found != null && Arrays.equals(found.key(), key) ? found : cells().cell(key);
+    }
+
+    private String generation(Relation table) {
+        if (generations == null) {
+            generations = new HashMap<>();
+        }
+        return generations.computeIfAbsent(table.name(), name -> {
+            Cell cell = cells().cell(Space.GENERATION.key(name, entity));
+            return cell.exists() ? (String) cell.value() : "0";
+        });
+    }
+
+    private Cells cells() {
+        return (Cells) table();
+    }
+
+    private CellWriter writer() {
+        if (meta == null) {
+            throw Refusals.of("A query cannot change rows. Use a command.");
+        }
+        if (writer == null) {
+            writer = new CellWriter(cells(), meta);
+        }
+        return writer;
+    }
+
+    /** Runs a fold below feature level 6, where entities have no indices. Activating that level builds them. */
+    public static <T> T withoutEntityIndices(Supplier<T> fold) {
+        BELOW_LEVEL.set(true);
+        try {
+            return fold.get();
+        } finally {
+            BELOW_LEVEL.set(false);
+        }
+    }
+
+    /** Updates the indices of the entity, which is about to be replaced, or deleted if {@code next} is null. */
+    public void reindexEntity(@Nullable Object next, int version) {
+        if (!kind.indices.isEmpty() && kind.entities.hasCatalogIn(version) && !BELOW_LEVEL.get()) {
+            writer().reindex(kind.entities, cells().cell(CellKeys.entity(kind.name(), entity)), next);
+        }
+    }
+
+    /**
+     * Deletes a few rows, and hides the rest behind a new generation. Returns whether {@link Maintenance#SWEEP} must
+     * follow.
+     */
+    public boolean deleteAll() {
+        boolean remain = false;
+        int limit = kinds.batches().inline();
+        for (Relation table : kind.tables) {
+            String generation = generation(table);
+            if (writer().deleteRows(table, entity, generation, limit) > limit) {
+                writer().set(Space.GARBAGE.key(table.name(), entity, generation), CellKeys.PRESENT);
+                writer().set(Space.GENERATION.key(table.name(), entity), Long.toString(Long.parseLong(generation) + 1));
+                remain = true;
+            } else {
+                writer().forgetGeneration(table, entity);
+            }
+        }
+        return remain;
+    }
+
+    /** Notes that the entity awaits the answer to a request. */
+    public void await(Carrier<?> request) {
+        writer().set(request.pendingKey(), CellKeys.PRESENT);
+    }
+}

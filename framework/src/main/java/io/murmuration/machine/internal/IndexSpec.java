@@ -1,0 +1,157 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.Index;
+import io.murmuration.machine.RowRange;
+import io.murmuration.machine.internal.CellKeys.Space;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The implementation of {@link Index}. */
+public final class IndexSpec<T, V> implements Index<T, V> {
+    private static final byte[] OPEN = {};
+
+    /** Empty for an index of entities. */
+    final String table;
+
+    final Class<T> type;
+    final int added;
+    final int removed;
+
+    /** The stored name. It includes the version, so that an index can replace one of the same name. */
+    final String id;
+
+    private final String name;
+    private final Function<? super T, ? extends @Nullable V> function;
+    private final byte[] shared;
+    private final byte[] own;
+
+    /** An index that exists from one machine version to before another. */
+    public IndexSpec(
+            String table,
+            String name,
+            Class<T> type,
+            Function<? super T, ? extends @Nullable V> function,
+            int added,
+            int removed) {
+        Kinds.requireName("index", name);
+        if (added < 0 || removed <= added) {
+            throw new IllegalArgumentException(
+                    "The index " + name + " must be added in a version from 0 on, and removed in a later one.");
+        }
+        this.table = table;
+        this.name = name;
+        this.type = type;
+        this.function = Objects.requireNonNull(function);
+        this.added = added;
+        this.removed = removed;
+        this.id = (table.isEmpty() ? "" : table + ".") + name + (added == 0 ? "" : "@" + added);
+        this.shared = Space.SHARED_INDEX.key(id);
+        this.own = Space.OWN_INDEX.key(id);
+    }
+
+    @Override
+    public Index<T, V> addedIn(int version) {
+        return new IndexSpec<>(table, name, type, function, version, removed);
+    }
+
+    @Override
+    public Index<T, V> removedIn(int version) {
+        return new IndexSpec<>(table, name, type, function, added, version);
+    }
+
+    @Override
+    public RowRange<T> all() {
+        return RangeSpec.of(table, id, () -> OPEN, () -> OPEN);
+    }
+
+    @Override
+    public RowRange<T> is(V value) {
+        return RangeSpec.of(table, id, () -> bound(value), () -> CellKeys.endOf(bound(value)));
+    }
+
+    @Override
+    public RowRange<T> between(V from, V until) {
+        return RangeSpec.of(table, id, () -> bound(from), () -> CellKeys.after(bound(until)));
+    }
+
+    @Override
+    public RowRange<T> atLeast(V from) {
+        return RangeSpec.of(table, id, () -> bound(from), () -> OPEN);
+    }
+
+    @Override
+    public RowRange<T> below(V until) {
+        return RangeSpec.of(table, id, () -> OPEN, () -> CellKeys.after(bound(until)));
+    }
+
+    private byte[] bound(V value) {
+        byte[] key;
+        try {
+            key = SortKeys.of(value);
+        } catch (IllegalArgumentException unsupported) {
+            throw Refusals.ofRange(String.valueOf(unsupported.getMessage()));
+        }
+        if (key == null) {
+            throw Refusals.ofRange("A bound of the index " + id + " is null or empty. Pass a value.");
+        }
+        // No stored key is as long, so the rest cannot affect a comparison.
+        return CellKeys.escaped(Arrays.copyOf(key, Math.min(key.length, SortKeys.BYTES_MAX + 1)));
+    }
+
+    boolean existsIn(int version) {
+        return added <= version && version < removed;
+    }
+
+    /** The sort key of the row or entity in a cell, or null if it has none. Refuses one that cannot be indexed. */
+    byte @Nullable [] sortKey(byte[] cell, Object row) {
+        try {
+            byte[] key = type.isInstance(row) ? SortKeys.of(function.apply(type.cast(row))) : null;
+            if (key != null && key.length > SortKeys.BYTES_MAX) {
+                throw new IllegalArgumentException("Its value takes " + key.length + " bytes, and the limit is "
+                        + SortKeys.BYTES_MAX + ". Index a prefix or a hash.");
+            }
+            return key;
+        } catch (Exception | AssertionError thrown) {
+            throw Refusals.ofInput(
+                    "The index " + id + " cannot take " + CellKeys.describe(cell) + ": " + thrown, thrown);
+        }
+    }
+
+    /** A row that is older than its index may be refused by it. It has no entry, and must remain replaceable. */
+    byte @Nullable [] storedSortKey(byte[] cell, Object row) {
+        try {
+            return sortKey(cell, row);
+        } catch (RuntimeException refused) {
+            return null;
+        }
+    }
+
+    /** The keys of the entries of a row or entity. */
+    List<byte[]> entries(byte[] cell, byte @Nullable [] sortKey) {
+        if (sortKey == null) {
+            return List.of();
+        }
+        byte[] value = CellKeys.part(sortKey);
+        if (table.isEmpty()) {
+            return List.of(CellKeys.join(shared, value, CellKeys.part(CellKeys.entityIn(cell))));
+        }
+        List<String> parts = CellKeys.parts(cell);
+        byte[] owner = CellKeys.join(CellKeys.part(parts.get(1)), CellKeys.part(parts.get(2)));
+        byte[] row = CellKeys.part(parts.get(3));
+        return List.of(CellKeys.join(shared, value, owner, row), CellKeys.join(own, owner, value, row));
+    }
+
+    /** What to say if the entries are not those of the rows. */
+    String mismatch() {
+        return Refusals.INDEX_MISMATCH + " " + id + ". If its function has changed, replace it with removedIn and"
+                + " addedIn under a new machine version.";
+    }
+
+    @Override
+    public String toString() {
+        return id;
+    }
+}

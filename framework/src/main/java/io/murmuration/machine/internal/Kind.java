@@ -1,0 +1,104 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.Answer;
+import io.murmuration.machine.internal.Cells.Cell;
+import io.murmuration.machine.spi.EntityTable;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** What a machine has declared for one kind of entity. Immutable. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public final class Kind {
+    final Relation entities;
+
+    /** Sorted by name, so that the order of their declarations cannot affect a replay. */
+    final List<Relation> tables;
+
+    final List<IndexSpec<?, ?>> indices;
+    final Function<Object, String> key;
+    final Map<Class<?>, Answer.Fold<?, ?, ?>> answers;
+    private final String name;
+    private final Object initial;
+    private final Class<?> commands;
+
+    /** The first kind of a machine has an empty name. */
+    public Kind(
+            String name,
+            Object initial,
+            Class<?> commands,
+            Function<Object, String> key,
+            List<TableSpec<?>> tables,
+            List<IndexSpec<?, ?>> indices,
+            Map<Class<?>, Answer.Fold<?, ?, ?>> answers) {
+        this.name = name;
+        this.initial = initial;
+        this.commands = commands;
+        this.key = key;
+        this.indices = List.copyOf(indices);
+        this.answers = new LinkedHashMap<>(answers);
+        this.entities = Relation.ofEntities(name, indices);
+        this.tables = tables.stream()
+                .map(table -> Relation.ofTable(name, table, indices))
+                .sorted(Comparator.comparing(Relation::name))
+                .toList();
+        for (IndexSpec<?, ?> index : indices) {
+            if (index.table.isEmpty() && !index.type.isInstance(initial)) {
+                throw new IllegalArgumentException("The index " + index + " is for entities of the type "
+                        + index.type.getSimpleName() + ". Declare it on their builder.");
+            }
+            if (!index.table.isEmpty() && !tables.contains(new TableSpec<>(index.table, index.type))) {
+                throw new IllegalArgumentException(
+                        "The index " + index + " needs its table. Add .table(...) to the same builder.");
+            }
+        }
+    }
+
+    /** The stored name. */
+    public String name() {
+        return name;
+    }
+
+    /** What stands for an entity that does not exist. */
+    public Object initial() {
+        return initial;
+    }
+
+    /** The sealed interface of its commands. */
+    public Class<?> commands() {
+        return commands;
+    }
+
+    /** The fold for the answers to a command. It throws if there is none. */
+    public Answer.Fold<?, ?, ?> answerFold(Class<?> command) {
+        Answer.Fold<?, ?, ?> fold = answers.get(command);
+        if (fold == null) {
+            throw Refusals.of("No fold for the answer to " + command.getSimpleName() + "; add .onAnswer("
+                    + command.getSimpleName() + ".class, ...) to the builder of "
+                    + initial.getClass().getSimpleName() + ".");
+        }
+        return fold;
+    }
+
+    /** Looks up an entity by its valid key. */
+    public EntityTable.Slot slot(EntityTable table, String entity) {
+        return name.isEmpty()
+                ? table.slot(entity)
+                : new CellSlot((Cells) table, ((Cells) table).cell(CellKeys.entity(name, entity)));
+    }
+
+    private record CellSlot(Cells cells, Cell cell) implements EntityTable.Slot {
+        @Override
+        public @Nullable Object entity() {
+            return cell.exists() ? cell.value() : null;
+        }
+
+        @Override
+        public EntityTable with(@Nullable Object entity, long index) {
+            return cells.with(cell, entity, index);
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.murmuration.machine.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.internal.CellKeys.Space;
+import io.murmuration.machine.internal.Cells.Cell;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** One scan of a {@link PageSource}. It checks each entry of an index against its row. Not thread-safe. */
+final class PageScan {
+    /** What an item takes in a page besides its position and value. */
+    private static final int OVERHEAD_BYTES = 32;
+
+    private final PageSource source;
+    private final Kinds kinds;
+    private final Cells cells;
+    private final KeyRange range;
+    private final PageSource.Visitor visitor;
+    private Optional<String> next = Optional.empty();
+    private int skipped;
+
+    PageScan(PageSource source, Kinds kinds, Cells cells, KeyRange range, PageSource.Visitor visitor) {
+        this.source = source;
+        this.kinds = kinds;
+        this.cells = cells;
+        this.range = range;
+        this.visitor = visitor;
+    }
+
+    Optional<String> acrossEntities() {
+        String table = source.table();
+        if (!source.index().isEmpty()) {
+            Relation relation = kinds.relationOfIndex(source.index());
+            IndexSpec<?, ?> index = Catalog.requireComplete(cells, relation, source.index());
+            return scan(Space.SHARED_INDEX.key(index.id), deleted(2), entry -> {
+                List<String> parts = CellKeys.parts(entry.key());
+                return rowOf(
+                        index,
+                        entry,
+                        table.isEmpty()
+                                ? CellKeys.entity(relation.kind(), parts.get(2))
+                                : Space.ROW.key(table, parts.get(2), parts.get(3), parts.get(4)));
+            });
+        }
+        if (table.isEmpty()) {
+            String kind = kinds.named(source.kind()).name();
+            cells.scan(CellKeys.entity(kind, range.from()), CellKeys.endOfKind(kind), false, cell -> {
+                String key = CellKeys.entityIn(cell.key());
+                return isWithin(key) && visit(key, cell);
+            });
+            return next;
+        }
+        if (!source.from().isEmpty() || !source.until().isEmpty()) {
+            throw Refusals.of("The keys of the table " + table
+                    + " are ordered only within an entity. Use answeringRows, or an index.");
+        }
+        return scan(kinds.table(table).from(), deleted(1), row -> row);
+    }
+
+    Optional<String> within(Relation table, String entity, String generation) {
+        if (source.index().isEmpty()) {
+            return scan(Space.ROW.key(table.name(), entity, generation), any -> false, row -> row);
+        }
+        IndexSpec<?, ?> index = Catalog.requireComplete(cells, kinds.relationOfIndex(source.index()), source.index());
+        return scan(
+                Space.OWN_INDEX.key(index.id, entity, generation),
+                any -> false,
+                entry -> rowOf(
+                        index,
+                        entry,
+                        Space.ROW.key(
+                                table.name(),
+                                entity,
+                                generation,
+                                CellKeys.parts(entry.key()).get(4))));
+    }
+
+    /** Recognizes the cells of deleted entities by a part of their keys, which the generation follows. */
+    private Predicate<Cell> deleted(int entityPart) {
+        if (source.table().isEmpty() || cells.scanPrefix(Space.GARBAGE.key(source.table()), any -> false) == null) {
+            return any -> false;
+        }
+        Map<List<String>, Boolean> known = new HashMap<>();
+        return cell -> known.computeIfAbsent(
+                CellKeys.parts(cell.key()).subList(entityPart, entityPart + 2),
+                owner -> cells.cell(Space.GARBAGE.key(source.table(), owner.get(0), owner.get(1)))
+                        .exists());
+    }
+
+    private Optional<String> scan(byte[] prefix, Predicate<Cell> deleted, UnaryOperator<Cell> rowOf) {
+        byte[] from = CellKeys.join(prefix, HexFormat.of().parseHex(source.from()));
+        byte[] until = source.until().isEmpty()
+                ? CellKeys.endOf(prefix)
+                : CellKeys.join(prefix, HexFormat.of().parseHex(source.until()));
+        if (!range.from().isEmpty()) {
+            byte[] start = CellKeys.join(prefix, source.suffixAt(range.from()));
+            if (source.descending() && Arrays.compareUnsigned(start, until) < 0) {
+                until = CellKeys.after(start);
+            } else if (!source.descending() && Arrays.compareUnsigned(start, from) > 0) {
+                from = start;
+            }
+        }
+        cells.scan(from, until, source.descending(), cell -> {
+            String position = source.positionOf(Arrays.copyOfRange(cell.key(), prefix.length, cell.key().length));
+            return isWithin(position) && (deleted.test(cell) ? skip(position) : visit(position, rowOf.apply(cell)));
+        });
+        return next;
+    }
+
+    private boolean isWithin(String position) {
+        return range.until().isEmpty()
+                || KeyRange.compare(position, range.until().get()) < 0;
+    }
+
+    private boolean skip(String position) {
+        return ++skipped <= kinds.batches().skipped() || endAt(position);
+    }
+
+    private boolean visit(String position, Cell cell) {
+        int stored = cell.stored().length;
+        return visitor.visit(
+                        position, cell, stored == 0 ? 0 : OVERHEAD_BYTES + position.getBytes(UTF_8).length + stored)
+                || endAt(position);
+    }
+
+    private boolean endAt(String position) {
+        next = Optional.of(position);
+        return false;
+    }
+
+    private Cell rowOf(IndexSpec<?, ?> index, Cell entry, byte[] key) {
+        Cell row = cells.cell(key);
+        Object value = row.exists() ? row.value() : null;
+        if (value == null
+                || index.entries(key, index.storedSortKey(key, value)).stream()
+                        .noneMatch(expected -> Arrays.equals(expected, entry.key()))) {
+            throw Refusals.of(index.mismatch());
+        }
+        return new Decoded(key, true, value, row.stored());
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Decoded(byte[] key, boolean exists, Object value, byte[] stored) implements Cell {}
+}

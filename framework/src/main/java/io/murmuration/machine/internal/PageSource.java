@@ -1,0 +1,70 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Page;
+import io.murmuration.machine.internal.Cells.Cell;
+import io.murmuration.machine.spi.EntityState;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a page is read from: the entities of a kind, a table or an index. Each item has a position, and positions ascend
+ * as texts, so that all pages are merged alike. An entity's position is its key. Any other is the end of a cell's key
+ * in hexadecimal, with its bits inverted if the order is descending. The names of the components are a wire format.
+ *
+ * @param kind the kind, if there is neither a table nor an index
+ * @param from the lower bound of the cells, in hexadecimal
+ * @param until their exclusive upper bound, or empty
+ * @param table the table's name, or empty
+ * @param index the index's id, or empty
+ * @param descending whether the highest cell comes first
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public record PageSource(String kind, String table, String index, String from, String until, boolean descending) {
+    /** The entities of the first kind. */
+    public static final PageSource ENTITIES = ofKind("");
+
+    /** Receives the items of a scan. */
+    @FunctionalInterface
+    public interface Visitor {
+        /** Returns whether to continue. {@code bytes} counts toward the size of a page. */
+        boolean visit(String position, Cell cell, int bytes);
+    }
+
+    /** The entities of a kind. */
+    public static PageSource ofKind(String kind) {
+        return new PageSource(kind, "", "", "", "", false);
+    }
+
+    /** Visits the items of all entities in a range. Returns the position at which it has stopped early, if it has. */
+    public Optional<String> scan(EntityState<?> state, KeyRange range, Visitor visitor) {
+        return new PageScan(this, Kinds.of(state.schema()), (Cells) state.table(), range, visitor).acrossEntities();
+    }
+
+    /** Reads a page from all entities. */
+    @SuppressWarnings("unchecked") // the builder has checked the types
+    public <T> Page<T> page(EntityState<?> state, KeyRange range) {
+        if (equals(ENTITIES)) {
+            return (Page<T>) state.page(range);
+        }
+        List<Page.Entry<T>> entries = new ArrayList<>();
+        long[] size = {0};
+        Optional<String> next = scan(state, range, (position, cell, bytes) -> {
+            size[0] += bytes;
+            return !PageQuery.isFull(entries.size(), size[0], range.limit())
+                    && entries.add(new Page.Entry<>(position, (T) cell.value()));
+        });
+        return new Page<>(entries, next);
+    }
+
+    String positionOf(byte[] suffix) {
+        return HexFormat.of().formatHex(descending ? CellKeys.inverted(suffix) : suffix);
+    }
+
+    byte[] suffixAt(String position) {
+        byte[] bytes = HexFormat.of().parseHex(position);
+        return descending ? CellKeys.inverted(bytes) : bytes;
+    }
+}

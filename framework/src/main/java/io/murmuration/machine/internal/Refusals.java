@@ -1,0 +1,54 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.spi.EntityRefused;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the exceptions with which a dry run refuses a fold, whether or not its machine rejects on exceptions. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public final class Refusals {
+    // Only the text of a failed query or comparison reaches another node, so these sentences serve as error codes.
+
+    /** Begins the refusal of a range that a caller has chosen. */
+    public static final String INVALID_RANGE = "The range of the page is invalid.";
+
+    /** Ends the refusal of an index that is still to be built. */
+    public static final String INDEX_NOT_READY = "Retry when the index is complete.";
+
+    /** Begins the report of a stale or missing entry. */
+    public static final String INDEX_MISMATCH = "An index does not match its rows:";
+
+    /** The cause of a refusal that is the same on all replicas. */
+    private static final class BadInput extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        BadInput(String message, @Nullable Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    private Refusals() {}
+
+    /** A refusal with the problem and its remedy. */
+    public static RuntimeException of(String message) {
+        return of(message, new IllegalStateException(message));
+    }
+
+    /** A refusal with a cause. */
+    public static RuntimeException of(String message, Throwable cause) {
+        return new EntityRefused(message, cause);
+    }
+
+    /** A refusal that depends only on the command and the state. */
+    static RuntimeException ofInput(String message, @Nullable Throwable cause) {
+        return of(message, new BadInput(message, cause));
+    }
+
+    static RuntimeException ofRange(String remedy) {
+        return ofInput(INVALID_RANGE + " " + remedy, null);
+    }
+
+    /** Whether every replica throws this, so that it may decide a result. */
+    public static boolean isOfInput(@Nullable Throwable thrown) {
+        return thrown instanceof EntityRefused && thrown.getCause() instanceof BadInput;
+    }
+}

@@ -1,0 +1,78 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.internal.CellKeys.Space;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The cells that a set of indices covers: the rows of a table, or the entities of a kind.
+ *
+ * @param name the table's name, or a slash and the kind's
+ * @param from the lowest key
+ * @param until the first key after them
+ * @param indices by their ids, in a fixed order
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record Relation(
+        String name,
+        String kind,
+        Class<?> type,
+        byte[] from,
+        byte[] until,
+        SortedMap<String, IndexSpec<?, ?>> indices) {
+    static Relation ofEntities(String kind, List<IndexSpec<?, ?>> declared) {
+        return new Relation(
+                "/" + kind, kind, Object.class, CellKeys.entity(kind, ""), CellKeys.endOfKind(kind), of("", declared));
+    }
+
+    static Relation ofTable(String kind, TableSpec<?> table, List<IndexSpec<?, ?>> declared) {
+        byte[] prefix = Space.ROW.key(table.name());
+        return new Relation(
+                table.name(), kind, table.type(), prefix, CellKeys.endOf(prefix), of(table.name(), declared));
+    }
+
+    private static SortedMap<String, IndexSpec<?, ?>> of(String table, List<IndexSpec<?, ?>> declared) {
+        SortedMap<String, IndexSpec<?, ?>> indices = new TreeMap<>();
+        declared.stream().filter(index -> index.table.equals(table)).forEach(index -> indices.put(index.id, index));
+        return indices;
+    }
+
+    boolean isTable() {
+        return !name.startsWith("/");
+    }
+
+    boolean includes(byte[] key) {
+        return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, until) < 0;
+    }
+
+    boolean isEmptyIn(Cells cells) {
+        return cells.scan(from, until, false, any -> false) == null;
+    }
+
+    /** Entities have no catalog before their first index, so that declaring one does not change a replay. */
+    boolean hasCatalogIn(int version) {
+        for (IndexSpec<?, ?> index : indices.values()) {
+            if (index.added <= version) {
+                return true;
+            }
+        }
+        return isTable();
+    }
+
+    /** The declaration of an index that is stored. */
+    IndexSpec<?, ?> index(String id) {
+        IndexSpec<?, ?> index = indices.get(id);
+        if (index == null) {
+            throw undeclared(id);
+        }
+        return index;
+    }
+
+    static RuntimeException undeclared(String id) {
+        return Refusals.of(
+                "The index " + id + " is stored, but this release does not declare it. Declare it again, with"
+                        + " removedIn and a new machine version if you want to delete it.");
+    }
+}

@@ -1,0 +1,55 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.Action;
+import io.murmuration.machine.Answer;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * An answer on its way to the sender of a request.
+ *
+ * @param value the reply or the typed rejection, if there is one. It is a list, because that may itself be an
+ *     {@code Optional}
+ * @param id identifies the request
+ * @param kind the sender's kind
+ * @param sender the sender's key
+ * @param key the effect key of the request
+ * @param command the requested command
+ * @param status the outcome
+ */
+public record Response<C, V>(UUID id, String kind, String sender, String key, C command, Status status, List<V> value)
+        implements Carrier<C> {
+    /** The outcomes of {@link Answer}, and one more. */
+    public enum Status {
+        /** The value is the reply. */
+        ACCEPTED,
+        /** The value is the rejection. */
+        REJECTED,
+        /** There is no value. */
+        UNKNOWN,
+        /** Never sent. The group in which an operator has discarded a carrier folds it, and sends {@link #UNKNOWN}. */
+        DISCARDED,
+        /** Never sent. The operator has discarded that answer too, because its fold fails, so the sender gets none. */
+        ABANDONED
+    }
+
+    /** Sends it. The answers of one receiver to the requests of one effect key keep their order. */
+    public Action.Emit emit() {
+        return new Action.Emit("answer/" + key, this);
+    }
+
+    /** What the sender's fold receives. */
+    public Answer<Object> answer() {
+        Object only = value.isEmpty() ? null : value.get(0);
+        return switch (status) {
+            case ACCEPTED -> new Answer<>(Answer.Outcome.ACCEPTED, only, null);
+            case REJECTED -> new Answer<>(Answer.Outcome.REJECTED, null, only);
+            case UNKNOWN, DISCARDED, ABANDONED -> new Answer<>(Answer.Outcome.UNKNOWN, null, null);
+        };
+    }
+
+    @Override
+    public String toString() {
+        return "the answer " + status + value + " to " + command;
+    }
+}

@@ -1,0 +1,267 @@
+package io.murmuration.testkit.sim.scenario;
+
+import io.murmuration.core.model.Intervention;
+import io.murmuration.machine.Answer;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.Index;
+import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.Page;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.Rejects;
+import io.murmuration.machine.RowPage;
+import io.murmuration.machine.RowRange;
+import io.murmuration.machine.Rows;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.Table;
+import io.murmuration.machine.internal.Batches;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.testkit.sim.SimulatedCluster;
+import io.murmuration.testkit.sim.Workload;
+import io.murmuration.testkit.sim.node.OperatorCall;
+import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.node.TableProfile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/**
+ * Defines the built-in machine with rows, indices and requests. A shelf keeps a copy of its rows in the entity, as a
+ * model of them. A clerk asks shelves to store items, and remembers which answers it awaits. Later releases add and
+ * remove indices.
+ */
+public final class Shelves implements Workload {
+    /** Keys that are prefixes of each other, need escaping, or are ordered differently in UTF-16 and UTF-8. */
+    private static final List<String> KEYS = List.of("a", "a\0", "a/b", "\uff21", "\ud83d\udc5b");
+
+    private static final Table<Item> ITEMS = Table.of("items", Item.class);
+    private static final Index<Item, Integer> WEIGHT =
+            ITEMS.index("weight", item -> item.weight() == 0 ? null : item.weight());
+    private static final Index<Item, Boolean> EVEN =
+            ITEMS.index("even", item -> item.weight() % 2 == 0).addedIn(1);
+    private static final Index<Clerk, Boolean> BUSY =
+            Index.of("busy", Clerk.class, clerk -> !clerk.awaited().isEmpty()).addedIn(1);
+
+    private static final int WEIGHT_MAX = 9;
+
+    private final boolean sharded;
+    private final List<String> keys;
+    private final int shards;
+    private final int backlog;
+
+    record Item(int weight) {}
+
+    record Shelf(TreePMap<String, Item> model) implements TableProfile.FewEntities, Batches.Small {}
+
+    record Clerk(TreePSet<Long> awaited, boolean surprised) {}
+
+    record TooHeavy(long ticket) {}
+
+    sealed interface ToShelf {
+        String shelf();
+    }
+
+    /** Replies with the ticket. */
+    record Store(String shelf, List<String> items, int weight, long ticket)
+            implements ToShelf, Command<Long>, Rejects<TooHeavy> {}
+
+    /** Removes the heaviest item, which it finds in the index, and may then throw. */
+    record Take(String shelf, boolean fails) implements ToShelf, Command<List<Item>> {}
+
+    record Clear(String shelf, int millis) implements ToShelf, Command<Void> {}
+
+    record Order(String clerk, Store store) implements Command<Void> {}
+
+    record Look(String shelf, int weight) implements Query<RowPage<Item>> {}
+
+    record Find(int weight, int limit) implements Query<RowPage<Item>> {}
+
+    record Busy() implements Query<RowPage<Clerk>> {}
+
+    record Clerks(String from) implements Query<Page<Clerk>> {}
+
+    /** Chooses the number of keys and shards, and the limit of the backlog. */
+    public Shelves(long seed, boolean sharded) {
+        SimRandom random = SimRandom.named(seed, "shelves");
+        this.sharded = sharded;
+        this.keys = KEYS.subList(0, random.nextInt(2, KEYS.size() + 1));
+        this.shards = random.nextInt(2, 4);
+        this.backlog = random.chance(0.7) ? 40 : 200;
+    }
+
+    /** {@return a cluster with all releases and invariants} */
+    public SimulatedCluster<?> cluster() {
+        SimulatedCluster<Entities<Shelf>> cluster = sharded
+                ? SimulatedCluster.of(ShardedGroup.of(
+                                "shelves",
+                                release(1),
+                                ShardSettings.ofShards(shards).withReplicationFactor(3)))
+                        .keyed(Wallets::key)
+                : SimulatedCluster.of(release(0))
+                        .upgradingTo(release(1))
+                        .upgradingTo(release(2))
+                        .keyed(Jobs::key);
+        return cluster.always("the rows are those of the model", Shelves::rowsMatch)
+                .always("each request gets its own answer once", Shelves::answersMatch)
+                .withoutEncoding();
+    }
+
+    private StateMachine<Entities<Shelf>> release(int version) {
+        EntityBuilder<Clerk> clerks = Entities.startingFrom(
+                        new Clerk(TreePSet.empty(), false), Order.class, Order::clerk)
+                .on(Order.class, Shelves::order)
+                .onAnswer(Store.class, Shelves::stored)
+                .pagingRows(Busy.class, busy -> BUSY.is(true).limitedTo(2), (page, busy) -> page)
+                .paging(Clerks.class, query -> new KeyRange(query.from(), Optional.empty(), 2), (page, query) -> page);
+        EntityBuilder<Shelf> shelves = Entities.startingFrom(new Shelf(TreePMap.empty()), ToShelf.class, ToShelf::shelf)
+                .table(ITEMS)
+                .index(WEIGHT)
+                .onRows(Store.class, Shelves::store)
+                .onRows(Take.class, Shelves::take)
+                .on(Clear.class, Shelves::clear)
+                .answeringRows(Look.class, Look::shelf, (shelf, rows, look) -> rows.page(range(look.weight())))
+                .pagingRows(Find.class, find -> range(find.weight()).limitedTo(find.limit()), (page, find) -> page);
+        if (version > 0) {
+            clerks.index(BUSY);
+            shelves.index(version == 1 ? EVEN : EVEN.removedIn(2));
+        }
+        return shelves.kind("clerks", clerks)
+                .version(version)
+                .limitingEffects(backlog, 64L << 20)
+                .rejectingOnException()
+                .build();
+    }
+
+    private static RowRange<Item> range(int weight) {
+        RowRange<Item> range = switch (Math.floorMod(weight, 5)) {
+            case 0 -> ITEMS.all();
+            case 1 -> EVEN.is(true);
+            case 2 -> WEIGHT.atLeast(weight);
+            case 3 -> WEIGHT.below(weight);
+            default -> WEIGHT.between(weight - 4, weight + 4);
+        };
+        return weight % 2 == 0 ? range : range.descending();
+    }
+
+    private static Applied<Shelf, Long> store(Shelf shelf, Rows rows, Store store, Meta meta) {
+        TreePMap<String, Item> model = shelf.model();
+        for (String key : store.items()) {
+            rows.put(ITEMS, key, new Item(store.weight()));
+            model = model.plus(key, new Item(store.weight()));
+        }
+        return store.weight() > WEIGHT_MAX
+                ? Applied.rejectedWith(shelf, new TooHeavy(store.ticket()))
+                : Applied.of(new Shelf(model), store.ticket());
+    }
+
+    private static Applied<Shelf, List<Item>> take(Shelf shelf, Rows rows, Take take, Meta meta) {
+        RowPage<Item> heaviest = rows.page(WEIGHT.all().descending().limitedTo(1));
+        List<String> taken = heaviest.entries().stream().map(RowPage.Entry::key).toList();
+        taken.forEach(key -> rows.delete(ITEMS, key));
+        if (take.fails()) {
+            throw new IllegalStateException("a planted bug");
+        }
+        return Applied.of(new Shelf(shelf.model().minusAll(taken)), heaviest.values());
+    }
+
+    private static Applied<Shelf, Void> clear(Shelf shelf, Clear clear, Meta meta) {
+        return clear.millis() == 0
+                ? Applied.of(shelf).delete()
+                : Applied.of(shelf).schedule("clear", Duration.ofMillis(clear.millis()), new Clear(clear.shelf(), 0));
+    }
+
+    private static Applied<Clerk, Void> order(Clerk clerk, Order order, Meta meta) {
+        Store store = order.store();
+        return Applied.of(new Clerk(clerk.awaited().plus(meta.index()), clerk.surprised()))
+                .request(order.clerk(), new Store(store.shelf(), store.items(), store.weight(), meta.index()));
+    }
+
+    private static Applied<Clerk, Void> stored(Clerk clerk, Rows rows, Store store, Answer<Long> answer, Meta meta) {
+        Answer<Long> expected = store.weight() > WEIGHT_MAX
+                ? new Answer<>(Answer.Outcome.REJECTED, null, new TooHeavy(store.ticket()))
+                : new Answer<>(Answer.Outcome.ACCEPTED, store.ticket(), null);
+        boolean right = clerk.awaited().contains(store.ticket())
+                && (answer.equals(expected) || answer.outcome() == Answer.Outcome.UNKNOWN);
+        return Applied.of(new Clerk(clerk.awaited().minus(store.ticket()), clerk.surprised() || !right));
+    }
+
+    private static boolean rowsMatch(Entities<Shelf> shelves) {
+        List<RowPage.Entry<Item>> expected = new ArrayList<>();
+        for (Page.Entry<Shelf> shelf : shelves.page(KeyRange.all()).entries()) {
+            shelf.entity().model().entrySet().stream()
+                    .sorted(Map.Entry.comparingByKey(KeyRange::compare))
+                    .forEach(item -> expected.add(new RowPage.Entry<>(shelf.key(), item.getKey(), item.getValue())));
+        }
+        List<RowPage.Entry<Item>> found = new ArrayList<>();
+        for (Optional<String> next = Optional.of(""); next.isPresent(); ) {
+            RowPage<Item> page = shelves.rows(ITEMS.all().continuingAt(next));
+            found.addAll(page.entries());
+            next = page.next();
+        }
+        return found.equals(expected);
+    }
+
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    private static boolean answersMatch(Entities<Shelf> state) {
+        List<Clerk> clerks = state.kind("clerks", Clerk.class).page(KeyRange.all()).entries().stream()
+                .map(Page.Entry::entity)
+                .toList();
+        return clerks.stream().noneMatch(Clerk::surprised)
+                && clerks.stream().mapToInt(clerk -> clerk.awaited().size()).sum()
+                        == Carrier.awaitedIn((Cells) ((EntityState<?>) state).table())
+                                .size();
+    }
+
+    @Override
+    public Command<?> next(RandomGenerator random, int caller) {
+        String key = key(random);
+        if (!sharded && random.nextInt(25) == 0) {
+            return new OperatorCall(Intervention.Kind.DISCARD_EFFECT, random.nextBoolean() ? key : "answer/" + key);
+        }
+        Store store = new Store(
+                key(random),
+                random.ints(random.nextInt(1, 3), 0, KEYS.size())
+                        .mapToObj(KEYS::get)
+                        .toList(),
+                weight(random),
+                0);
+        return switch (random.nextInt(10)) {
+            case 0 -> new Clear(key, random.nextBoolean() ? 0 : random.nextInt(500));
+            case 1, 2 -> new Take(key, random.nextInt(5) == 0);
+            case 3, 4, 5 -> new Order(key, store);
+            default -> store;
+        };
+    }
+
+    @Override
+    public @Nullable Query<?> query(RandomGenerator random, int caller) {
+        return switch (random.nextInt(8)) {
+            case 0, 1 -> new Look(key(random), weight(random));
+            case 2, 3, 4 -> new Find(weight(random), random.nextInt(1, 8));
+            case 5 -> new Busy();
+            case 6 -> new Clerks(key(random));
+            default -> null;
+        };
+    }
+
+    private static int weight(RandomGenerator random) {
+        return random.nextInt(-WEIGHT_MAX - 3, WEIGHT_MAX + 3);
+    }
+
+    private String key(RandomGenerator random) {
+        return keys.get(random.nextInt(keys.size()));
+    }
+}

@@ -1,0 +1,117 @@
+package io.murmuration.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.Rejects;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.Table;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Answers and rows through the production codec and dry runs. */
+final class AnswersKitTest {
+    private static final Table<String> TEXTS = Table.of("texts", String.class);
+
+    sealed interface Problem {}
+
+    record Missing(Set<String> names) implements Problem {}
+
+    enum Closed implements Problem {
+        TODAY
+    }
+
+    sealed interface Change {
+        String key();
+    }
+
+    record Ask(String key, String text) implements Change, Command<Void> {}
+
+    record Echo(String key, String text) implements Change, Command<Optional<List<String>>>, Rejects<Problem> {}
+
+    record Fill(String key, int rows, int bytes) implements Change, Command<Void> {}
+
+    record Heard(String answers) {}
+
+    private static final StateMachine<Entities<Heard>> MACHINE = Entities.startingFrom(
+                    new Heard(""), Change.class, Change::key)
+            .table(TEXTS)
+            .on(Ask.class, (heard, ask, meta) -> Applied.of(heard).request("k", new Echo("other", ask.text())))
+            .on(Echo.class, AnswersKitTest::echo)
+            .onAnswer(
+                    Echo.class,
+                    (heard, rows, echo, answer, meta) -> Applied.of(new Heard(
+                            heard.answers() + answer.outcome() + " " + answer.reply() + " " + answer.rejection())))
+            .onRows(Fill.class, (heard, rows, fill, meta) -> {
+                IntStream.range(0, fill.rows()).forEach(n -> rows.put(TEXTS, "r" + n, "x".repeat(fill.bytes())));
+                return Applied.of(heard);
+            })
+            .build();
+
+    private static Applied<Heard, Optional<List<String>>> echo(Heard heard, Echo echo, Meta meta) {
+        return switch (echo.text()) {
+            case "missing" -> Applied.rejectedWith(heard, new Missing(Set.of("a")));
+            case "closed" -> Applied.rejectedWith(heard, Closed.TODAY);
+            case "no" -> Applied.rejected(heard, "No.");
+            case "empty" -> Applied.of(heard, Optional.empty());
+            default -> Applied.of(heard, Optional.of(List.of(echo.text())));
+        };
+    }
+
+    private final StateMachineTestKit<Entities<Heard>> kit = StateMachineTestKit.of(MACHINE);
+
+    @ParameterizedTest
+    @CsvSource({
+        "hi, ACCEPTED Optional[[hi]] null",
+        "empty, ACCEPTED Optional.empty null",
+        "missing, REJECTED null Missing[names=[a]]",
+        "closed, REJECTED null TODAY",
+        "no, REJECTED null null"
+    })
+    void theSenderGetsTheTypedResultInOneGroupAndAcrossShards(String text, String expected) {
+        assertThat(kit.when(new Ask("a", text))
+                        .thenEmitted(new Echo("other", text))
+                        .and()
+                        .whenDelivered("k")
+                        .and()
+                        .whenDelivered("answer/k")
+                        .state()
+                        .find("a"))
+                .contains(new Heard(expected));
+        var service = ShardedGroup.of("s", MACHINE, ShardSettings.ofShards(5));
+        assertThat(StateMachineTestKit.of(service)
+                        .given(new Ask("a", text))
+                        .deliverAll()
+                        .states()
+                        .get(service.shardOf("a"))
+                        .find("a"))
+                .contains(new Heard(expected));
+    }
+
+    @Test
+    void tooManyBytesAreRefusedWithTheCause() {
+        Map.<Command<?>, String>of(
+                        new Fill("a", 1, 140_000),
+                        "the limit is 131,072",
+                        new Fill("a", 50, 100_000),
+                        "writes more than 4,194,304 bytes",
+                        new Ask("a", "x".repeat(70_000)),
+                        "half of murmuration.command-bytes-max")
+                .forEach((command, cause) -> {
+                    assertThatThrownBy(() -> kit.given(command)).hasMessageContaining(cause);
+                    assertThat(kit.when(command).state()).isEqualTo(MACHINE.initial());
+                });
+    }
+}

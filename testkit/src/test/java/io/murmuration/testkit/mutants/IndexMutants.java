@@ -1,0 +1,76 @@
+package io.murmuration.testkit.mutants;
+
+import static io.murmuration.testkit.mutants.SimulatorTrial.SHARDS;
+import static io.murmuration.testkit.mutants.SimulatorTrial.TABLES;
+
+import java.util.List;
+
+/** Bugs in rows, indices and answers. */
+final class IndexMutants {
+    private static final String SOURCE = "rows and answers";
+
+    private IndexMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("stale index entry", SOURCE, "an index lists a row under its old value")
+                        .patch(
+                                "machine/internal/CellWriter.java",
+                                "index.entries(cell.key(), old).forEach(entry -> set(entry, null));",
+                                "")
+                        .withFaults(TABLES + "LOSS")
+                        .caughtBy("INDEX_MATCHES"),
+                Mutant.of("folds skip an index that is being built", SOURCE, "it misses changes behind the build")
+                        .patch(
+                                "machine/internal/CellWriter.java",
+                                "stored.phase() != Catalog.Phase.DROPPING",
+                                "stored.phase() == Catalog.Phase.COMPLETE")
+                        .withFaults(TABLES + "UPGRADE")
+                        .caughtBy("INDEX_MATCHES"),
+                Mutant.of("build skips a row between steps", SOURCE, "a complete index lacks rows")
+                        .patch("machine/internal/Maintenance.java", "CellKeys.after(next.key())", "next.key()")
+                        .withFaults(TABLES + "UPGRADE")
+                        .caughtBy("INDEX_MATCHES"),
+                Mutant.of("generation forgotten too early", SOURCE, "an entity that was created again loses its rows")
+                        .patch(
+                                "machine/internal/CellWriter.java",
+                                "Space.ROW.key(table.name(), entity), any",
+                                "Space.GARBAGE.key(table.name(), entity), any")
+                        .withFaults(TABLES + "LOSS")
+                        .caughtBy("LAW"),
+                Mutant.of("rejection keeps its rows", SOURCE, "a rejected command takes effect")
+                        .patch("machine/EntityFold.java", "rows.rollBack();", "")
+                        .withFaults(TABLES + "LOSS")
+                        .caughtBy("LAW"),
+                Mutant.of("descending scan merged upwards", SOURCE, "a fold on disk sees deleted rows")
+                        .patch("core/apply/entities/MergedCursor.java", "descending ? -1 : 1", "1")
+                        .withFaults(TABLES + "SLOW_DISK")
+                        .caughtBy("SAME_STATE", "TRUE_READ", "REJECTION_STANDS"),
+                Mutant.of("gap survives a new row", SOURCE, "a scan misses the row")
+                        .patch("core/apply/entities/RowTable.java", "gaps.splitAt(key)", "gaps")
+                        .caughtByUnitTest("io.murmuration.core.apply.entities.RowTableTest"
+                                + "#aScanFindsRowsThatWereAddedAmongDeletedOnes"),
+                Mutant.of("rejected request not answered", SOURCE, "its sender waits for ever")
+                        .patch(
+                                "machine/AnswerFolds.java",
+                                "List.of(response.emit())",
+                                "result.reason() == null ? List.of(response.emit()) : List.<Action>of()")
+                        .withFaults(TABLES + "LOSS")
+                        .caughtBy("ANSWER_ONCE"),
+                Mutant.of("answer sent to the shard of the receiver", SOURCE, "its sender waits for ever")
+                        .patch("machine/internal/Kinds.java", "response.sender()", "apply(response.command())")
+                        .withFaults(SHARDS + TABLES + "LOSS")
+                        .caughtBy("ANSWER_ONCE"),
+                Mutant.of("discarded request not answered", SOURCE, "its sender waits for ever")
+                        .patch(
+                                "machine/AnswerFolds.java",
+                                "response.status() == Response.Status.ABANDONED",
+                                "response.status() == Response.Status.DISCARDED")
+                        .withFaults(TABLES + "LOSS")
+                        .caughtBy("ANSWER_ONCE"),
+                Mutant.of("second answer applied", SOURCE, "a discarded request is answered twice")
+                        .patch("machine/AnswerFolds.java", "!pending.exists()", "false")
+                        .caughtByUnitTest("io.murmuration.machine.RowsTest"
+                                + "#aRequestWithBadInputIsRejectedAndASecondAnswerIsIgnored"));
+    }
+}
