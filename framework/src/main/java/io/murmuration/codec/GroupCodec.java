@@ -30,7 +30,6 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.internal.Carrier;
-import io.murmuration.machine.internal.StoredConstants;
 import io.murmuration.machine.spi.EntityState;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -123,10 +122,7 @@ public class GroupCodec implements Codec {
         parts = new HashedParts(cbor.mapper(), cbor.aliases());
         valueForms = new ValueForms(cbor, types, parts);
         entities = types.hasEntities();
-        types.classes().stream()
-                .filter(Class::isEnum)
-                .forEach(type ->
-                        StoredConstants.register(type, name -> cbor.aliases().stored(type, name)));
+
         escapedText = bound.contains(String.class) ? cbor.form(cbor.mapper().constructType(String.class)) : null;
     }
 

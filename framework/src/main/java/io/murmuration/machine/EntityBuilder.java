@@ -145,8 +145,8 @@ public final class EntityBuilder<E> {
     }
 
     /**
-     * Declares an index of this kind's entities, or of one of their tables. Once they exist, it needs
-     * {@link Index#addedIn}.
+     * Declares an index of this kind's entities, or of one of their tables. If a deployed release has them without it,
+     * it needs {@link Index#addedIn}.
      *
      * @param index the index
      * @return this builder

@@ -188,9 +188,9 @@ final class RowsIT {
     @Test
     void aMigrationPastALimitIsSetAside() {
         cluster = new LocalCluster(folder, 1);
-        assertThat(awaitSetAside(start(1, books().version(1, (from, to) -> new Write("a", 0, 1_001, 1))))
+        assertThat(awaitSetAside(start(1, books().version(1, (from, to) -> new Write("a", 0, 100, 100_000))))
                         .error())
-                .contains("more than 1,000 rows");
+                .contains("more than 4,194,304 bytes");
     }
 
     @Test
@@ -293,5 +293,50 @@ final class RowsIT {
         assertThat(Cli.exits(0, "verify", "--service=books", url, token)).contains("4 of 4 groups are consistent");
         assertThat(Cli.exits(2, "verify", "--service=books", "--group=x", url, token))
                 .contains("either --service or --group");
+    }
+
+    @Test
+    void unchangedRowsCountTowardTheLimit() {
+        cluster = new LocalCluster(folder, 1);
+        var books = start(1, books());
+        join(books.ask(new Write("a", 0, 30, 100_000), LONG));
+        join(books.ask(new Write("a", 30, 30, 100_000), LONG));
+        assertThatThrownBy(() -> join(books.ask(new Write("a", 0, 60, 100_000), LONG)))
+                .hasMessageContaining("more than 4,194,304 bytes");
+    }
+
+    record Grow() implements Command<Void> {}
+
+    @Test
+    void aChainOfTimersCannotFillTheHeapWithRows() {
+        cluster = new LocalCluster(folder, 1);
+        var endless = Entities.startingFrom(0L, Grow.class, grow -> "a")
+                .table(LINES)
+                .onRows(Grow.class, (count, rows, grow, meta) -> {
+                    rows.put(LINES, "r" + count, new Line(0, "x".repeat(100_000)));
+                    return Applied.of(count + 1).schedule("next", Duration.ZERO, grow);
+                });
+        var replica = cluster.start(1, "heap", "-Dmurmuration.heap-bytes-max=16MiB")
+                .start(Group.of("endless", endless.build()));
+        join(replica.ask(new Grow(), LONG));
+        assertThat(awaitSetAside(replica).error()).contains("has no memory");
+    }
+
+    enum Length {
+        BRIEF
+    }
+
+    @Test
+    void anAliasKeepsTheEntriesOfARenamedConstant() {
+        cluster = new LocalCluster(folder, 1);
+        var first = start(1, books().index(Index.of("title", Book.class, book -> "SHORT")));
+        join(first.ask(new Rename("a", "Title"), LONG));
+        join(first.admin().snapshot(LONG));
+        var renamed = start(
+                1,
+                books().index(Index.of("title", Book.class, book -> Length.BRIEF)),
+                "-Dpekko.serialization.jackson.murmuration-cbor.aliases.\"" + Length.class.getName()
+                        + "#BRIEF\"=SHORT");
+        assertThat(join(renamed.query(new Titles(), LONG)).values()).hasSize(1);
     }
 }

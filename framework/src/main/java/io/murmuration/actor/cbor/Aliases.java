@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigValue;
 import io.murmuration.codec.cbor.DataClass;
 import io.murmuration.codec.cbor.ReleasedRecords;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.machine.internal.StoredConstants;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -210,6 +211,9 @@ public final class Aliases {
             }
         }
         parts.keySet().forEach(key -> checkPart(loader, key));
+        parts.keySet().stream()
+                .flatMap(key -> Stream.ofNullable(find(loader, key.substring(0, key.indexOf('#')))))
+                .forEach(type -> StoredConstants.register(type, name -> stored(type, name)));
         if (types.isEmpty()) {
             return;
         }

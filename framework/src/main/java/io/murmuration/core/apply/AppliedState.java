@@ -469,9 +469,7 @@ public final class AppliedState<S> {
             fired++;
         } else if (aborted == null) {
             Folded<S> folded = admitted(timer, folded(id, now, commandOf(id, timer)));
-            if (growth != null && folded.command() == Maintenance.INDEX) {
-                growth.admit(this, folded.command(), folded.result().state(), folded.actions());
-            }
+            requireRoomForRows(folded);
             commit(id, now, folded, null, () -> managed.timers.cancel(timer.key()));
             fired++;
         } else {
@@ -482,6 +480,12 @@ public final class AppliedState<S> {
             chain.add(id, now, Kind.ABORTED, 0);
         }
         count(payload, timer != null);
+    }
+
+    private void requireRoomForRows(Folded<S> folded) {
+        if (growth != null) {
+            growth.admitRows(this, folded.command(), folded.result().state());
+        }
     }
 
     private Encoded commandOf(EntryId id, ManagedState.Timer timer) {
@@ -528,6 +532,7 @@ public final class AppliedState<S> {
             reuse(id, now, known, null, () -> managed.remove(completed.key(), first));
         } else {
             Folded<S> folded = admitted(first, folded(id, now, completed.result()));
+            requireRoomForRows(folded);
             commit(id, now, folded, null, () -> managed.remove(completed.key(), first));
         }
     }
@@ -565,13 +570,13 @@ public final class AppliedState<S> {
     /** Every shard of a service gets the migration, but only one has its entity. */
     private @Nullable Folded<S> migration(EntryId id, LogTime now, Encoded upgrade) {
         try {
-            return folded(id, now, upgrade);
+            return EntityRows.withoutRows(() -> folded(id, now, upgrade));
         } catch (FoldFailed failure) {
             if (failure.getCause() instanceof EntityRefused refused && refused.isElsewhere()) {
                 return null;
             }
             if (Refusals.isOfInput(failure.getCause())) {
-                // An activation cannot be refused, but a timer can be set aside until a release does less in one fold.
+                // An activation cannot be refused, but a timer has a dry run, and can be set aside.
                 managed.timers.schedule("//version/" + managed.version, now.elapsedMillis(), upgrade);
                 return null;
             }

@@ -7,6 +7,8 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.spi.Relayed;
 import java.util.List;
 import java.util.Objects;
@@ -83,6 +85,29 @@ public final class GrowthCheck {
         for (; write != null; write = write.earlier()) {
             duplicatedBytes += write.edit().bytes();
         }
+    }
+
+    /**
+     * Like {@link #admit}, for a timer or the result of an effect, a chain of which could add rows without end. They
+     * may use the reserve of sent commands, but the build of an index may not.
+     */
+    void admitRows(AppliedState<?> before, Command<?> folded, @Nullable Object after) {
+        RowTable table = after == null ? null : RowTable.of(after);
+        if (table == null || table.backing() != null) {
+            return;
+        }
+        long written = KeptFold.editsOf(table, before.applied().index() + 1).stream()
+                .filter(edit -> CellKeys.isBelowEntity(edit.key()))
+                .mapToLong(RowTable.Edit::bytes)
+                .sum();
+        long growth = HeapData.of(table) - HeapData.of(before.table());
+        String why = written > 0 && growth > 0 && (folded == Maintenance.INDEX || room.isOverfull())
+                ? room.growTo(HeapData.of(before) + growth)
+                : null;
+        if (why != null) {
+            throw new NoRoom(why);
+        }
+        duplicatedBytes += written;
     }
 
     private long keyBytes() {

@@ -54,7 +54,7 @@ final class CellWriter {
         }
     }
 
-    /** Replaces a row, or deletes it if the value is null. Returns the stored size of a changed value. */
+    /** Replaces a row, or deletes it if the value is null. Returns its stored size. */
     int setRow(Relation table, Cell cell, @Nullable Object row) {
         reindex(table, cell, row);
         int added = (row == null ? 0 : 1) - (cell.exists() ? 1 : 0);

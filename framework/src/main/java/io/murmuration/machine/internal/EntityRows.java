@@ -33,6 +33,7 @@ public final class EntityRows implements Rows {
     private static final int ROW_BYTES_MAX = 128 << 10;
 
     private static final ThreadLocal<Boolean> BELOW_LEVEL = ThreadLocal.withInitial(() -> false);
+    private static final ThreadLocal<Boolean> ACTIVATING = ThreadLocal.withInitial(() -> false);
 
     private final Kinds kinds;
     private final Kind kind;
@@ -212,6 +213,9 @@ public final class EntityRows implements Rows {
     private <T> T guarded(Supplier<T> operation) {
         requireIntact();
         try {
+            if (ACTIVATING.get()) {
+                throw Refusals.ofInput("The command of a machine version uses rows, so it runs as a timer.", null);
+            }
             return operation.get();
         } catch (RuntimeException thrown) {
             failure = thrown;
@@ -258,11 +262,20 @@ public final class EntityRows implements Rows {
 
     /** Runs a fold below feature level 6, where entities have no indices. Activating that level builds them. */
     public static <T> T withoutEntityIndices(Supplier<T> fold) {
-        BELOW_LEVEL.set(true);
+        return with(BELOW_LEVEL, fold);
+    }
+
+    /** Runs the fold of an activation, which has no dry run to enforce the limits. Any use of rows refuses it. */
+    public static <T> T withoutRows(Supplier<T> fold) {
+        return with(ACTIVATING, fold);
+    }
+
+    private static <T> T with(ThreadLocal<Boolean> flag, Supplier<T> fold) {
+        flag.set(true);
         try {
             return fold.get();
         } finally {
-            BELOW_LEVEL.set(false);
+            flag.set(false);
         }
     }
 

@@ -107,16 +107,25 @@ public final class IndexSpec<T, V> implements Index<T, V> {
 
     /** The sort key of the row or entity in a cell, or null if it has none. Refuses one that cannot be indexed. */
     byte @Nullable [] sortKey(byte[] cell, Object row) {
+        Object value;
         try {
-            byte[] key = type.isInstance(row) ? SortKeys.of(function.apply(type.cast(row))) : null;
+            value = type.isInstance(row) ? function.apply(type.cast(row)) : null;
+        } catch (Exception | AssertionError thrown) {
+            // A later release may correct the function, so this must not decide a result.
+            throw Refusals.of(
+                    "The function of the index " + id + " threw for " + CellKeys.describe(cell) + ": " + thrown,
+                    thrown);
+        }
+        try {
+            byte[] key = SortKeys.of(value);
             if (key != null && key.length > SortKeys.BYTES_MAX) {
                 throw new IllegalArgumentException("Its value takes " + key.length + " bytes, and the limit is "
                         + SortKeys.BYTES_MAX + ". Index a prefix or a hash.");
             }
             return key;
-        } catch (Exception | AssertionError thrown) {
+        } catch (IllegalArgumentException thrown) {
             throw Refusals.ofInput(
-                    "The index " + id + " cannot take " + CellKeys.describe(cell) + ": " + thrown, thrown);
+                    "The index " + id + " cannot take " + CellKeys.describe(cell) + ". " + thrown.getMessage(), thrown);
         }
     }
 

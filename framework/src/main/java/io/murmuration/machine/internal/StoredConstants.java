@@ -7,7 +7,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * The former names of enum constants that have an alias, under which indices keep them. A range is created without a
- * group, so the names belong to the class. Each codec registers them before its first fold or query. Thread-safe.
+ * group, so the names belong to the class. They are registered when the aliases are checked, before any fold or query.
+ * Thread-safe.
  */
 public final class StoredConstants {
     private static final ClassValue<Map<String, String>> NAMES = new ClassValue<>() {

@@ -12,20 +12,21 @@ import org.jspecify.annotations.Nullable;
  * @param ends disjoint ranges: the first key after each, by its lowest key
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-record Gaps(KeyTree<byte[]> ends, int count) {
+record Gaps(KeyTree<byte[]> ends, int bytes) {
     static final Gaps NONE = new Gaps(KeyTree.empty(), 0);
 
     /** Fewer deletions are passed faster than a cursor is opened behind them. */
     static final int DELETIONS_MIN = 16;
 
-    private static final int COUNT_MAX = 256;
+    private static final int BYTES_MAX = 32 << 10;
+    private static final int OVERHEAD_BYTES = 80;
 
     static byte[] after(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
 
     KeyTree.@Nullable Node<byte[]> containing(byte[] key) {
-        if (count == 0) {
+        if (bytes == 0) {
             return null;
         }
         var below = ends.between(new byte[0], after(key), true);
@@ -42,7 +43,7 @@ record Gaps(KeyTree<byte[]> ends, int count) {
         for (var covered = ends.between(start, until, false); covered.hasNext(); ) {
             KeyTree.Node<byte[]> gap = covered.next();
             end = Arrays.compareUnsigned(gap.value(), end) > 0 ? Objects.requireNonNull(gap.value()) : end;
-            rest = rest.minus(gap.key());
+            rest = rest.minus(gap);
         }
         return rest.plus(start, end);
     }
@@ -52,17 +53,22 @@ record Gaps(KeyTree<byte[]> ends, int count) {
         KeyTree.Node<byte[]> gap = containing(key);
         return gap == null
                 ? this
-                : minus(gap.key()).plus(gap.key(), key).plus(after(key), Objects.requireNonNull(gap.value()));
+                : minus(gap).plus(gap.key(), key).plus(after(key), Objects.requireNonNull(gap.value()));
     }
 
-    private Gaps minus(byte[] from) {
-        return new Gaps(ends.without(from), count - 1);
+    private Gaps minus(KeyTree.Node<byte[]> gap) {
+        return new Gaps(ends.without(gap.key()), bytes - sizeOf(gap.key(), Objects.requireNonNull(gap.value())));
+    }
+
+    private static int sizeOf(byte[] from, byte[] until) {
+        return OVERHEAD_BYTES + from.length + until.length;
     }
 
     private Gaps plus(byte[] from, byte[] until) {
-        if (Arrays.compareUnsigned(from, until) >= 0) {
+        int size = sizeOf(from, until);
+        if (Arrays.compareUnsigned(from, until) >= 0 || size > BYTES_MAX) {
             return this;
         }
-        return count == COUNT_MAX ? NONE.plus(from, until) : new Gaps(ends.with(from, until, 0), count + 1);
+        return bytes + size > BYTES_MAX ? NONE.plus(from, until) : new Gaps(ends.with(from, until, 0), bytes + size);
     }
 }

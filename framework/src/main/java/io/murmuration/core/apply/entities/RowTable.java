@@ -376,8 +376,11 @@ public final class RowTable implements Cells, StoredRows {
 
     @Override
     public int writtenBytes() {
-        byte[] value = write == null ? null : write.edit().value();
-        return value == null ? 0 : value.length;
+        if (write == null) {
+            return 0;
+        }
+        byte[] value = write.edit().value();
+        return value == null ? write.edit().lengthBefore() : value.length;
     }
 
     @Override

@@ -260,8 +260,11 @@ final class DryRuns {
             state.fold(entry, null);
             return null;
         } catch (GrowthCheck.NoRoom full) {
-            if (payload instanceof Payload.Tick) {
-                port.report("stops building an index (the heap has no room for it)", full);
+            if (payload instanceof Payload.EffectCompleted completed) {
+                return keptPending(completed, String.valueOf(full.getMessage()));
+            }
+            if (!(payload instanceof Payload.Proposed)) {
+                port.report("sets a timer aside (the heap has no room for its rows)", full);
                 return new Payload.Held(payload, new ManagedState.SetAside(String.valueOf(full.getMessage())));
             }
             return aborted(payload, Cause.BACKLOG_FULL, String.valueOf(full.getMessage()));

@@ -21,6 +21,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.EntityRows;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
@@ -316,7 +317,7 @@ final class ManagedLog {
                     timer.command() instanceof Redeployment.Changing changing
                             ? !IntStream.range(0, group.releases().size()).allMatch(changing::isReadableBy)
                             : (scarceMemory
-                                            && timer.command() == Maintenance.INDEX
+                                            && group.hasRows()
                                             && ((ManagedState.SetAside) held.hold())
                                                     .why()
                                                     .startsWith(GrowthCheck.REFUSAL))
@@ -404,6 +405,9 @@ final class ManagedLog {
         boolean rises = members.machineVersion() > model.version;
         boolean migrates = rises
                 && group.releases().stream().anyMatch(each -> each.options().upgrade() != null);
+        if (migrates && fold == null && group.hasRows()) {
+            migrates = !defersMigration(entry, members.machineVersion());
+        }
         require(
                 migrates == (fold != null),
                 Invariant.MACHINE_VERSION,
@@ -427,6 +431,19 @@ final class ManagedLog {
             model.schedule(new Timer(Maintenance.INDEX.timer().key(), time.elapsedMillis(), Maintenance.INDEX));
             mayTick = true;
         }
+    }
+
+    /** A migration that uses rows becomes a timer. */
+    private boolean defersMigration(Entry entry, int version) {
+        StateMachine<?> release = group.releases().get(group.releases().size() - 1);
+        Command<?> command = Objects.requireNonNull(release.options().upgrade()).command(model.version, version);
+        Meta meta = time.meta(entry.index(), entry.term(), id, version);
+        if (command == null || !EntityRows.withoutRows(() -> throwsIn(release, command, meta))) {
+            return false;
+        }
+        model.schedule(new Timer("//version/" + version, time.elapsedMillis(), command));
+        mayTick = true;
+        return true;
     }
 
     private void perform(Fold fold) {

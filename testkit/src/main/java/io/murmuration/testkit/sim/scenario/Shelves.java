@@ -134,6 +134,9 @@ public final class Shelves implements Workload {
                 .on(Clear.class, Shelves::clear)
                 .answeringRows(Look.class, Look::shelf, (shelf, rows, look) -> rows.page(range(look.weight())))
                 .pagingRows(Find.class, find -> range(find.weight()).limitedTo(find.limit()), (page, find) -> page);
+        if (!sharded) {
+            shelves.version(version, (from, to) -> new Store(KEYS.get(0), KEYS, to, 0));
+        }
         if (version > 0) {
             clerks.index(BUSY);
             shelves.index(version == 1 ? EVEN : EVEN.removedIn(2));
