@@ -70,10 +70,10 @@ final class RowsBenchmark implements Callable<Integer> {
         try (JvmCluster scratch = JvmCluster.create();
                 CounterCluster cluster = start(Files.createDirectory(scratch.folder("tmp")))) {
             cluster.run(() -> {
-                for (String group : RowsNode.GROUPS) {
-                    ask(cluster.node("n1"), "fill", group, 0).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-                }
+                fill(cluster, "plain");
+                fill(cluster, "indexed");
                 compare(cluster, "Writes with one index against none", "put", "indexed", "plain");
+                fill(cluster, "large");
                 compare(
                         cluster,
                         "Pages of " + RowsNode.PAGE_ROWS + " with ten times the rows",
@@ -90,6 +90,10 @@ final class RowsBenchmark implements Callable<Integer> {
                 List.of("-Xms512m", "-Xmx512m", "-XX:+UseSerialGC", "-Djava.io.tmpdir=" + temporary),
                 Map.of("murmuration.entities.storage", "disk"));
         return new CounterCluster(setup, 3, RowsNode.class, RowsNode.class);
+    }
+
+    private void fill(CounterCluster cluster, String group) throws Exception {
+        ask(cluster.node("n1"), "fill", group, 0).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private void compare(CounterCluster cluster, String title, String load, String side, String base) throws Exception {

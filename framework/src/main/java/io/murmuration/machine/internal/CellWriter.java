@@ -78,7 +78,7 @@ final class CellWriter {
                 byte[] old = before == null ? null : index.storedSortKey(cell.key(), before);
                 byte[] now = next == null ? null : index.sortKey(cell.key(), next);
                 if (!Arrays.equals(old, now)) {
-                    index.entries(cell.key(), old).forEach(entry -> set(entry, null));
+                    setEntries(index.entries(cell.key(), old), null);
                     addEntries(index, cell, now);
                 }
             }
@@ -86,7 +86,15 @@ final class CellWriter {
     }
 
     void addEntries(IndexSpec<?, ?> index, Cell row, byte @Nullable [] sortKey) {
-        index.entries(row.key(), sortKey).forEach(entry -> set(entry, CellKeys.PRESENT));
+        setEntries(index.entries(row.key(), sortKey), CellKeys.PRESENT);
+    }
+
+    /** Until an index is dropped, the entries of a row exist together, so one read serves both. */
+    private void setEntries(List<byte[]> keys, @Nullable String value) {
+        if (!keys.isEmpty()) {
+            Cell first = cells.cell(keys.get(0));
+            keys.forEach(key -> set(cells.twinOf(first, key), value));
+        }
     }
 
     /** Deletes up to {@code limit} rows of one generation. Returns how many, or one more if some remain. */

@@ -28,6 +28,11 @@ public interface Cells extends EntityTable {
     /** Looks up a key. */
     Cell cell(byte[] key);
 
+    /** Saves the lookup of a key that is known to have the same value as a cell. */
+    default Cell twinOf(Cell cell, byte[] key) {
+        return cell(key);
+    }
+
     /** Replaces a cell that has not changed since it was read, at a log index. Null deletes it. */
     Cells with(Cell cell, @Nullable Object value, long index);
 

@@ -16,7 +16,7 @@ final class IndexMutants {
                 Mutant.of("stale index entry", SOURCE, "an index lists a row under its old value")
                         .patch(
                                 "machine/internal/CellWriter.java",
-                                "index.entries(cell.key(), old).forEach(entry -> set(entry, null));",
+                                "setEntries(index.entries(cell.key(), old), null);",
                                 "")
                         .withFaults(TABLES + "LOSS")
                         .caughtBy("INDEX_MATCHES"),

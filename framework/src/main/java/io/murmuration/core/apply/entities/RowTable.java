@@ -292,6 +292,11 @@ public final class RowTable implements Cells, StoredRows {
         return new StoredCell(key, valueOf(key));
     }
 
+    @Override
+    public Cell twinOf(Cell cell, byte[] key) {
+        return new StoredCell(key, cell.stored());
+    }
+
     private final class StoredCell implements Cell {
         private final byte[] key;
         private final byte[] stored;
