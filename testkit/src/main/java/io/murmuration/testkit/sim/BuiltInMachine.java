@@ -43,7 +43,7 @@ enum BuiltInMachine {
         }
         if (this == TABLES || this == SHARDED_TABLES) {
             Shelves shelves = new Shelves(seed, isSharded());
-            return settings.apply(shelves.cluster().seed(seed)).runQuietly(shelves);
+            return settings.apply(clusterOf(shelves).seed(seed)).runQuietly(shelves);
         }
         if (this == SHARDS) {
             Accounts bank = new Accounts(seed);
@@ -78,5 +78,17 @@ enum BuiltInMachine {
                         .atEnd("money is conserved", Wallets::conserveMoney)
                         .atEnd("each wallet is in its shard", wallets::areInTheirShards)
                 : SimulatedCluster.of(wallets.machine()).handling(Wallets.Notice.class, Wallets::handle);
+    }
+
+    private SimulatedCluster<?> clusterOf(Shelves shelves) {
+        var cluster = isSharded()
+                ? SimulatedCluster.of(shelves.service()).keyed(Wallets::key)
+                : SimulatedCluster.of(shelves.release(0))
+                        .upgradingTo(shelves.release(1))
+                        .upgradingTo(shelves.release(2))
+                        .keyed(Jobs::key);
+        return cluster.always("the rows are those of the model", Shelves::rowsMatch)
+                .always("each request gets its own answer once", Shelves::answersMatch)
+                .withoutEncoding();
     }
 }

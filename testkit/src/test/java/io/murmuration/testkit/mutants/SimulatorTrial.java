@@ -70,12 +70,7 @@ public final class SimulatorTrial implements Trial {
     public @Nullable Finding run(long seed) {
         try {
             if (tables) {
-                Shelves shelves = new Shelves(seed, shards);
-                if (shards) {
-                    shelves.cluster().seed(seed).faults(faults).run(shelves);
-                } else {
-                    runGroup(shelves.cluster(), seed, shelves);
-                }
+                runTables(seed);
             } else if (entities) {
                 runEntities(seed);
             } else if (shards) {
@@ -104,6 +99,26 @@ public final class SimulatorTrial implements Trial {
                 .lasting(LASTING)
                 .electionTimeout(TIMEOUT)
                 .run(workload);
+    }
+
+    private void runTables(long seed) {
+        Shelves shelves = new Shelves(seed, shards);
+        if (shards) {
+            SimulatedCluster.of(shelves.service())
+                    .withoutEncoding()
+                    .seed(seed)
+                    .faults(faults)
+                    .run(shelves);
+        } else {
+            runGroup(
+                    SimulatedCluster.of(shelves.release(0))
+                            .upgradingTo(shelves.release(1))
+                            .upgradingTo(shelves.release(2))
+                            .keyed(Jobs::key)
+                            .always("the rows are those of the model", Shelves::rowsMatch),
+                    seed,
+                    shelves);
+        }
     }
 
     private void runEntities(long seed) {

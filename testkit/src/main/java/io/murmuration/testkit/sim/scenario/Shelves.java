@@ -23,7 +23,6 @@ import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
-import io.murmuration.testkit.sim.SimulatedCluster;
 import io.murmuration.testkit.sim.Workload;
 import io.murmuration.testkit.sim.node.OperatorCall;
 import io.murmuration.testkit.sim.node.SimRandom;
@@ -62,9 +61,9 @@ public final class Shelves implements Workload {
     private final int shards;
     private final int backlog;
 
-    record Item(int weight) {}
+    public record Item(int weight) {}
 
-    record Shelf(TreePMap<String, Item> model) implements TableProfile.FewEntities, Batches.Small {}
+    public record Shelf(TreePMap<String, Item> model) implements TableProfile.FewEntities, Batches.Small {}
 
     record Clerk(TreePSet<Long> awaited, boolean surprised) {}
 
@@ -102,24 +101,13 @@ public final class Shelves implements Workload {
         this.backlog = random.chance(0.7) ? 40 : 200;
     }
 
-    /** {@return a cluster with all releases and invariants} */
-    public SimulatedCluster<?> cluster() {
-        SimulatedCluster<Entities<Shelf>> cluster = sharded
-                ? SimulatedCluster.of(ShardedGroup.of(
-                                "shelves",
-                                release(1),
-                                ShardSettings.ofShards(shards).withReplicationFactor(3)))
-                        .keyed(Wallets::key)
-                : SimulatedCluster.of(release(0))
-                        .upgradingTo(release(1))
-                        .upgradingTo(release(2))
-                        .keyed(Jobs::key);
-        return cluster.always("the rows are those of the model", Shelves::rowsMatch)
-                .always("each request gets its own answer once", Shelves::answersMatch)
-                .withoutEncoding();
+    public ShardedGroup<Entities<Shelf>> service() {
+        return ShardedGroup.of(
+                "shelves", release(1), ShardSettings.ofShards(shards).withReplicationFactor(3));
     }
 
-    private StateMachine<Entities<Shelf>> release(int version) {
+    /** The machine of version 0, 1 or 2. */
+    public StateMachine<Entities<Shelf>> release(int version) {
         EntityBuilder<Clerk> clerks = Entities.startingFrom(
                         new Clerk(TreePSet.empty(), false), Order.class, Order::clerk)
                 .on(Order.class, Shelves::order)
@@ -201,7 +189,7 @@ public final class Shelves implements Workload {
         return Applied.of(new Clerk(clerk.awaited().minus(store.ticket()), clerk.surprised() || !right));
     }
 
-    private static boolean rowsMatch(Entities<Shelf> shelves) {
+    public static boolean rowsMatch(Entities<Shelf> shelves) {
         List<RowPage.Entry<Item>> expected = new ArrayList<>();
         for (Page.Entry<Shelf> shelf : shelves.page(KeyRange.all()).entries()) {
             shelf.entity().model().entrySet().stream()
@@ -218,7 +206,7 @@ public final class Shelves implements Workload {
     }
 
     @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-    private static boolean answersMatch(Entities<Shelf> state) {
+    public static boolean answersMatch(Entities<Shelf> state) {
         List<Clerk> clerks = state.kind("clerks", Clerk.class).page(KeyRange.all()).entries().stream()
                 .map(Page.Entry::entity)
                 .toList();
