@@ -1,7 +1,5 @@
 package io.murmuration.benchmarks;
 
-import static org.junit.jupiter.params.provider.Arguments.arguments;
-
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.io.PrintWriter;

@@ -1,7 +1,5 @@
 package io.murmuration.examples.shop;
 
-import static org.junit.jupiter.params.provider.Arguments.arguments;
-
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.examples.shop.demo.Demo;
 import java.util.Arrays;

@@ -1,7 +1,5 @@
 package io.murmuration.examples.shop.demo;
 
-import static org.junit.jupiter.params.provider.Arguments.arguments;
-
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.testkit.jvm.JvmChild;
 import io.murmuration.tool.MurmurationCommand;
