@@ -19,7 +19,7 @@ final class UniqueNameTest {
     // sample unique begins
     record Name(String owner) {
         Applied<Name, Void> claim(Claim claim, Meta meta) {
-            return owner.isEmpty() || owner.equals(claim.user())
+            return claim.user().equals(owner) || owner.isEmpty()
                     ? Applied.of(new Name(claim.user()))
                     : Applied.rejected(this, "This name is taken.");
         }
@@ -46,6 +46,7 @@ final class UniqueNameTest {
                 .on(Register.class, User::register)
                 .onAnswer(Claim.class, User::claimed)
                 .kind("names", names)
+                .rejectingOnException()
                 .build();
     }
     // sample unique ends

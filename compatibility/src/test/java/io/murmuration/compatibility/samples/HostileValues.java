@@ -17,13 +17,22 @@ import java.util.stream.Stream;
 /** Creates records with ordinary or extreme components. Leaves out those that their constructor refuses. */
 final class HostileValues {
     private static final Map<Class<?>, List<?>> ORDINARY = Map.of(
-            String.class, List.of("a", "b"),
-            int.class, List.of(1, 3),
-            long.class, List.of(1L, 30L),
-            Duration.class, List.of(Duration.ofSeconds(1)),
-            Instant.class, List.of(Instant.EPOCH),
-            Optional.class, List.of(Optional.empty()),
-            UUID.class, List.of(new UUID(0, 1)));
+            String.class,
+            List.of("a", "b"),
+            int.class,
+            List.of(1, 3),
+            long.class,
+            List.of(1L, 30L),
+            Duration.class,
+            List.of(Duration.ofSeconds(1)),
+            Instant.class,
+            List.of(Instant.EPOCH),
+            Optional.class,
+            List.of(Optional.empty()),
+            UUID.class,
+            List.of(new UUID(0, 1)),
+            Map.class,
+            List.of(Map.of("a", 1), Map.of("b", 1)));
 
     private static final Map<Class<?>, List<?>> EXTREME = Map.of(
             String.class,
@@ -44,7 +53,15 @@ final class HostileValues {
             Optional.class, // of a text
             Arrays.asList(null, Optional.of(""), Optional.of("x".repeat(20_000)), Optional.of("\ud800")),
             UUID.class,
-            Arrays.asList(null, new UUID(0, 0), new UUID(-1, -1)));
+            Arrays.asList(null, new UUID(0, 0), new UUID(-1, -1)),
+            Map.class, // of quantities, by name
+            Arrays.asList(
+                    null,
+                    Map.of(),
+                    Map.of("", 1),
+                    Map.of("\ud800", 1),
+                    Map.of("a", -1),
+                    Map.of("a", Integer.MAX_VALUE)));
 
     private final Random random;
     private final List<Object> replies = new ArrayList<>();
@@ -88,7 +105,7 @@ final class HostileValues {
     }
 
     private static List<?> valuesOf(Class<?> type, Map<Class<?>, List<?>> table) {
-        List<?> values = table.get(type);
+        List<?> values = type.isEnum() ? List.of(type.getEnumConstants()) : table.get(type);
         if (values == null) {
             throw new AssertionError("A sample has a component of " + type + ". Add values for it to HostileValues.");
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.testkit.PendingEffect;
 import io.murmuration.testkit.StateMachineTestKit;
 import java.time.Duration;
@@ -57,6 +58,7 @@ final class HostileValuesTest {
             // Only folds create the commands that they send to other shards.
             List<Class<?>> types = new ArrayList<>(machine.commands());
             types.removeAll(machine.options().effects());
+            types.remove(Maintenance.class);
             StateMachineTestKit<S> empty = StateMachineTestKit.of(machine);
             StateMachineTestKit<S> filled = empty;
             for (Class<?> type : types) {

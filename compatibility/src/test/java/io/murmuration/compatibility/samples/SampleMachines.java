@@ -3,6 +3,8 @@ package io.murmuration.compatibility.samples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.spi.EntityState;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -22,7 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the state machines that users copy: those of the examples, and those of which a page shows a part. Each must be
- * returned by a static method without parameters, which is called in the classes that its own module has built.
+ * returned by a static method without parameters, which is called in the classes that its own module has built. An
+ * entity may instead return its builder, if one of those machines has it as a kind.
  */
 final class SampleMachines {
     private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
@@ -44,16 +47,32 @@ final class SampleMachines {
         files.add(LINKED);
         files.addAll(examples());
         Map<String, StateMachine<?>> all = new TreeMap<>();
+        List<Class<?>> kinds = new ArrayList<>();
         for (String file : files) {
-            if (START.matcher(Files.readString(CHECKOUT.resolve(file))).find()) {
+            String source = Files.readString(CHECKOUT.resolve(file));
+            if (source.contains("static EntityBuilder<") && !source.contains("static StateMachine<")) {
+                kinds.add(load(file));
+            } else if (START.matcher(source).find() || source.contains(".kind(\"")) {
                 Map<String, StateMachine<?>> found = machinesOf(load(file));
-                assertThat(found)
+                assertThat(found.values())
+                        .flatMap(SampleMachines::initialTypes)
                         .as("the static methods without parameters that return the state machines of " + file)
                         .hasSizeGreaterThanOrEqualTo((int) Math.max(1, shown.getOrDefault(file, 0L)));
                 all.putAll(found);
             }
         }
+        assertThat(all.values())
+                .flatMap(SampleMachines::initialTypes)
+                .containsAll(kinds.stream().map(Class::getName).toList());
         return all;
+    }
+
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    private static List<String> initialTypes(StateMachine<?> machine) {
+        Object[] initials = machine.initial() instanceof EntityState<?> entities
+                ? Kinds.of(entities.schema()).initials()
+                : new Object[] {machine.initial()};
+        return Stream.of(initials).map(initial -> initial.getClass().getName()).toList();
     }
 
     /** The files of which a page shows commands or folds, with the number of machines that it starts there. */

@@ -51,7 +51,7 @@ public record Product(long price, long stock) {
 
     // sample rows begins
     private Applied<Product, Long> reserve(Rows rows, Reserve reserve, Meta meta) {
-        if (reserve.quantity() > stock) {
+        if (reserve.quantity() < 1 || reserve.quantity() > stock) {
             return Applied.rejectedWith(this, new OutOfStock(reserve.product(), stock));
         }
         rows.put(RESERVED, reserve.order(), reserve.quantity());
