@@ -43,6 +43,9 @@ final class RowMutants {
                                 "getOrDefault(member, loggedBytes)",
                                 "getOrDefault(member, BYTES_MAX)")
                         .caughtByUnitTest(ON_DISK + "theLimitOfKeysIsRaisedOnlyWhileAllMembersUseTheDisk"),
+                Mutant.of("key rows raised by a stale report", SOURCE, "keys fill a member's heap")
+                        .patch("core/apply/leader/KeyRetention.java", "bytes -> bytes > logged", "bytes -> false")
+                        .caughtByUnitTest(ON_DISK + "aReportFromAnEarlierTermDoesNotRaiseTheLimitOfKeys"),
                 Mutant.of("key rows lowered for a silent member", SOURCE, "an outage drops keys")
                         .patch(
                                 "core/apply/leader/KeyRetention.java",

@@ -85,6 +85,10 @@ final class KeyRetention {
             // The leader has had newer reports than these.
             reports.values().removeIf(bytes -> bytes < logged);
         }
+        if (!applied.equals(EntryId.NONE) && state.applied().term() != applied.term()) {
+            // A member may have restarted with its table in the heap, which it reports only after a raise.
+            reports.values().removeIf(bytes -> bytes > logged);
+        }
         members = state.members();
         applied = state.applied();
         loggedBytes = logged;

@@ -65,6 +65,7 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     private Supplier<DryRunCopy> copy;
     private DryRun.Result result;
     private long millis;
+    private long term = 1;
     private long sequence;
 
     LoneLeader(StateMachine<?> folds, int featureLevel) {
@@ -101,7 +102,13 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         attempts.clear();
         machine = Machine.restored(new Blueprint<>("test", SELF, folds, codec, MachineSettings.DEFAULT), image);
         tasks = new LeaderTasks(machine, new DeliveryLimits(1_000 * MILLI, 10 * MILLI, 1_000 * MILLI, 8), this);
-        tasks.leads(1);
+        tasks.leads(term);
+        commit(new Payload.NoOp());
+        pass(1);
+    }
+
+    void winNextTerm() {
+        tasks.leads(++term);
         commit(new Payload.NoOp());
         pass(1);
     }
@@ -115,7 +122,7 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     }
 
     Payload commit(Payload payload) {
-        EntryId id = new EntryId(machine.applied().index() + 1, 1);
+        EntryId id = new EntryId(machine.applied().index() + 1, term);
         result = null;
         tasks.dryRun(new DryRun(id.index(), List.of(new Entry(id, millis, payload)), true));
         step();

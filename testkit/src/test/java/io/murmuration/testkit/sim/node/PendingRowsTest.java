@@ -136,6 +136,15 @@ final class PendingRowsTest {
     }
 
     @Test
+    void aReportFromAnEarlierTermDoesNotRaiseTheLimitOfKeys() {
+        LoneLeader leader = leader(folds());
+        leader.tasks.keySpace(LoneLeader.SECOND, 1L << 31);
+        leader.winNextTerm();
+        assertThat(limitAfter(leader, LoneLeader.THIRD, 1L << 31)).isEqualTo(DEFAULT_BYTES);
+        assertThat(limitAfter(leader, LoneLeader.SECOND, 1L << 31)).isEqualTo(1L << 31);
+    }
+
+    @Test
     void anExplicitSizeHoldsEvenIfItIsTheDefault() {
         LoneLeader leader = leader(folds().retainingKeys(Duration.ofHours(24), DEFAULT_BYTES));
         leader.tasks.keySpace(LoneLeader.SECOND, 1L << 31);
