@@ -8,12 +8,16 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the load and size of a node's storage, for metrics. It never opens the storage. Thread-safe.
+ * Reports the load and size of a node's storage for metrics, and scrubs its journal. It never opens the storage.
+ * Thread-safe.
  *
  * <p>Internal: this type may change in any build.
  *
@@ -49,6 +53,17 @@ public final class StorageMonitor {
      */
     public void onFsync(LongConsumer listener) {
         fsyncListener = listener;
+    }
+
+    /**
+     * Rewrites the open journal without its deleted records.
+     *
+     * @param id calls with the same id share one rewrite
+     * @return whether it has finished; otherwise call this again
+     * @since 0.4.0
+     */
+    public CompletionStage<Boolean> scrubJournal(UUID id) {
+        return Objects.requireNonNull(opened).journal().scrub(id);
     }
 
     /** {@return the bytes that wait for the journal's writer thread; this method never waits for the disk} */

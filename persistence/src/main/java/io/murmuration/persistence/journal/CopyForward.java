@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Copies the live records of mostly dead segments to the end of the log, so that an idle persistence id does not keep
  * old segments forever.
  *
- * <p>A segment is copied only when at most a third of it is live. Each copied byte thus frees at least two dead ones,
- * and a byte dies only once: <em>the log never copies more bytes than were appended to it</em>, so write amplification
- * is at most 2. No other segment is more than two thirds dead, so apart from records in flight the log takes at most
- * three times its live records, plus one checkpoint per segment.
+ * <p>Apart from a {@link Scrubber}, a segment is copied only when at most a third of it is live. Each copied byte thus
+ * frees at least two dead ones, and a byte dies only once: <em>the log never copies more bytes than were appended to
+ * it</em>, so write amplification is at most 2. No other segment is more than two thirds dead, so apart from records in
+ * flight the log takes at most three times its live records, plus one checkpoint per segment.
  *
  * <p>Copies are added to ordinary write groups and take effect only after the group's fsync. The old segment is removed
  * after that. Each write group carries one slice, so an append waits for the read of a slice but never for a whole
@@ -27,6 +27,7 @@ final class CopyForward implements Closeable {
 
     private final SegmentWriter.Place place;
     private final JournalIndex index;
+    private final Scrubber scrubber;
     private final List<Moved> moved = new ArrayList<>();
     private boolean mayHaveWork = true;
     private @Nullable Segment source;
@@ -40,7 +41,8 @@ final class CopyForward implements Closeable {
     /** A copy that takes effect when its write group is durable. */
     private record Moved(StreamIndex stream, long last, long from, long to) {}
 
-    CopyForward(SegmentWriter.Place place, JournalIndex index) {
+    CopyForward(SegmentWriter.Place place, JournalIndex index, Scrubber scrubber) {
+        this.scrubber = scrubber;
         this.place = place;
         this.index = index;
     }
@@ -88,14 +90,15 @@ final class CopyForward implements Closeable {
             close();
         }
         if (reader == null && mayHaveWork) {
-            Segment mostlyDead = index.mostlyDead();
-            mayHaveWork = mostlyDead != null;
-            if (mostlyDead != null) {
-                reader = SegmentReader.open(place, mostlyDead.id().number());
-                source = mostlyDead;
-                places = index.livePlacesIn(mostlyDead);
+            Segment condemned = scrubber.nextSource(index);
+            Segment chosen = condemned != null ? condemned : index.mostlyDead();
+            mayHaveWork = chosen != null;
+            if (chosen != null) {
+                reader = SegmentReader.open(place, chosen.id().number());
+                source = chosen;
+                places = index.livePlacesIn(chosen);
                 next = 0;
-                at = mostlyDead.begin();
+                at = chosen.begin();
             }
         }
         return reader;

@@ -170,6 +170,31 @@ public final class Journal implements AutoCloseable {
         return request.answer();
     }
 
+    /**
+     * Rewrites the journal between other writes, until no file holds a record whose deletion was acknowledged before
+     * the first call with this id. Completes with false if it must be called again, because a replay still reads such a
+     * file.
+     */
+    public CompletionStage<Boolean> scrub(UUID id) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        continueScrub(id, done);
+        return done;
+    }
+
+    private void continueScrub(UUID id, CompletableFuture<Boolean> done) {
+        JournalRequest.Scrub step = new JournalRequest.Scrub(id, new CompletableFuture<>());
+        var unused = step.answer().whenComplete((progress, failure) -> {
+            if (failure != null) {
+                done.completeExceptionally(failure);
+            } else if (progress == Scrubber.Progress.COPYING) {
+                continueScrub(id, done);
+            } else {
+                done.complete(progress == Scrubber.Progress.DONE);
+            }
+        });
+        queue.offer(step);
+    }
+
     /** Returns the highest sequence number ever stored, after all writes in flight; 0 if there is none. */
     public CompletionStage<Long> highestSequenceNr(String persistenceId) {
         JournalRequest.Highest request = new JournalRequest.Highest(persistenceId, new CompletableFuture<>());

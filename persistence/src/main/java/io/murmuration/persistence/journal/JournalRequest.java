@@ -1,6 +1,7 @@
 package io.murmuration.persistence.journal;
 
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** A request to the writer thread. Requests are answered in arrival order. */
@@ -57,6 +58,19 @@ sealed interface JournalRequest {
     /** Reads the highest sequence number, after all writes submitted earlier. */
     record Highest(String persistenceId, CompletableFuture<Long> answer) implements JournalRequest {
 
+        @Override
+        public long bytes() {
+            return 0;
+        }
+
+        @Override
+        public void fail(Throwable failure) {
+            answer.completeExceptionally(failure);
+        }
+    }
+
+    /** Takes one step towards a journal without the records that were deleted before the first request with this id. */
+    record Scrub(UUID id, CompletableFuture<Scrubber.Progress> answer) implements JournalRequest {
         @Override
         public long bytes() {
             return 0;

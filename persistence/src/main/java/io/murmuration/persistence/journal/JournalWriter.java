@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -37,6 +38,8 @@ final class JournalWriter {
     private final Map<String, StreamIndex> introduced = new HashMap<>();
     private final Map<StreamIndex, Long> pendingHighest = new HashMap<>();
     private final CopyForward copies;
+    private final Scrubber scrubber = new Scrubber();
+    private final List<JournalRequest.Scrub> scrubs = new ArrayList<>();
     private SegmentWriter segment;
     private volatile DurableMark durable;
     private final AtomicLong appendedBytes = new AtomicLong();
@@ -55,7 +58,7 @@ final class JournalWriter {
         this.segment = segment;
         this.replays = replays;
         this.buffer = new GroupBuffer(place.settings());
-        this.copies = new CopyForward(place, index);
+        this.copies = new CopyForward(place, index, scrubber);
         this.durable = endOf(place, segment);
     }
 
@@ -64,8 +67,13 @@ final class JournalWriter {
         long bytes = 0;
         for (JournalRequest request : group) {
             bytes += request.bytes();
+            if (request instanceof JournalRequest.Scrub scrub) {
+                scrubs.add(scrub);
+            }
         }
-        if (bytes > 0 && segment.isFullFor(bytes)) {
+        beginScrubs();
+        boolean scrubbing = !scrubs.isEmpty() && scrubber.nextSource(index) != null;
+        if ((bytes > 0 || scrubbing) && segment.isFullFor(bytes)) {
             roll();
         }
         buffer.begin(segment.segment().id(), segment.end(), segment.end());
@@ -73,8 +81,10 @@ final class JournalWriter {
             prepare(request);
         }
         int appended = buffer.bytes();
-        if (appended > 0) {
+        if (appended > 0 || scrubbing) {
             copies.addTo(buffer, segment.segment().id());
+        }
+        if (buffer.bytes() > 0) {
             long fsyncNanos = segment.append(buffer);
             durable = endOf(place, segment);
             fsyncListener.accept(fsyncNanos);
@@ -84,6 +94,28 @@ final class JournalWriter {
         copiedBytes.addAndGet(buffer.bytes() - appended);
         answers.forEach(Runnable::run);
         answers.clear();
+        if (!scrubs.isEmpty()) {
+            removeDeadSegments();
+            scrubs.forEach(scrub -> scrub.answer().complete(scrubber.progress(scrub.id(), index)));
+            scrubs.clear();
+        }
+    }
+
+    /** Continues in a new file, because a reused one still holds the records of its former segment. */
+    private void beginScrubs() throws IOException {
+        List<UUID> ids = scrubs.isEmpty()
+                ? List.of()
+                : scrubs.stream()
+                        .map(JournalRequest.Scrub::id)
+                        .filter(id -> !scrubber.hasBegun(id))
+                        .toList();
+        if (!ids.isEmpty()) {
+            ids.forEach(id -> scrubber.begin(id, segment.segment().id().number() + 1));
+            for (Path spare = index.takeSpare(); spare != null; spare = index.takeSpare()) {
+                place.disk().delete(spare);
+            }
+            roll();
+        }
     }
 
     /** The position up to which the journal is fsynced. May be called on any thread. */
@@ -105,7 +137,7 @@ final class JournalWriter {
         List<Path> renamed = new ArrayList<>();
         for (Segment segment : dead) {
             Path file = segment.id().in(place.folder());
-            if (spares + renamed.size() < SPARES_MAX) {
+            if (spares + renamed.size() < SPARES_MAX && !scrubber.condemns(segment)) {
                 Path spare = file.resolveSibling(file.getFileName() + SegmentId.SPARE_SUFFIX);
                 place.disk().rename(file, spare);
                 renamed.add(spare);

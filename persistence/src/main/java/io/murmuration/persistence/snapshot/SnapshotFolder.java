@@ -207,9 +207,18 @@ public final class SnapshotFolder {
         requireUsable();
         List<Long> doomed = matching(persistenceId, range);
         for (long sequenceNr : doomed) {
-            if (forget(persistenceId, sequenceNr)) {
+            try {
                 disk.delete(pathOf(persistenceId, sequenceNr));
+            } catch (IOException failure) {
+                // An overlapping deletion may have been first.
+                if (disk.list(folder)
+                        .contains(
+                                String.valueOf(pathOf(persistenceId, sequenceNr).getFileName()))) {
+                    throw failure;
+                }
             }
+            // Only now, so that no later deletion succeeds while the file is still there.
+            forget(persistenceId, sequenceNr);
         }
         if (!doomed.isEmpty()) {
             force(() -> disk.forceFolder(folder), folder);

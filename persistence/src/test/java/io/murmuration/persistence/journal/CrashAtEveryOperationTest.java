@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -59,6 +60,23 @@ final class CrashAtEveryOperationTest {
                 .sum();
 
         System.out.println("[crash] script: operations=" + operations + " cases=" + cases);
+        assertThat(wrong).isEmpty();
+    }
+
+    @Test
+    void losesNothingWhereverAScrubIsCutShort() {
+        List<JournalScript.Step> steps = JournalScript.randomSteps(new Random(11), 16);
+        FaultyDisk without = JournalScript.emptyDisk();
+        new JournalScript(steps.subList(0, 11)).run(without);
+        steps.add(14, new JournalScript.Step.Scrub());
+        JournalScript script = new JournalScript(steps);
+        FaultyDisk whole = JournalScript.emptyDisk();
+        assertThat(script.run(whole).confirmed()).isEqualTo(steps.size());
+        List<String> wrong = new ArrayList<>();
+        for (int at = without.operations().size(); at < whole.operations().size(); at++) {
+            FaultyDisk disk = JournalScript.emptyDisk().at(at, Fault.CRASH_AFTER);
+            checkAllOutages(script, disk, script.run(disk), "" + at, wrong);
+        }
         assertThat(wrong).isEmpty();
     }
 

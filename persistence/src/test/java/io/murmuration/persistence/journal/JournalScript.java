@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,8 @@ public final class JournalScript {
         record Delete(String persistenceId, long to) implements Step {}
 
         record Restart() implements Step {}
+
+        record Scrub() implements Step {}
     }
 
     /** What is known of one persistence id: the highest number ever, and the live events. */
@@ -79,7 +82,7 @@ public final class JournalScript {
         this.steps = List.copyOf(steps);
     }
 
-    private static List<Step> randomSteps(Random random, int length) {
+    static List<Step> randomSteps(Random random, int length) {
         List<String> ids = List.of("murmuration|bank|n1", "a", "quiet");
         Map<String, Long> ends = new TreeMap<>();
         List<Step> steps = new ArrayList<>();
@@ -229,7 +232,10 @@ public final class JournalScript {
         return sequenceNr + ":" + java.util.HexFormat.of().formatHex(bytes);
     }
 
-    private static CompletionStage<Void> issue(Journal journal, Step step) {
+    private static CompletionStage<?> issue(Journal journal, Step step) {
+        if (step instanceof Step.Scrub) {
+            return journal.scrub(UUID.randomUUID());
+        }
         if (step instanceof Step.Write write) {
             return journal.append(write.appends());
         }
