@@ -19,7 +19,7 @@ record Columns(int id, int from, int to, int amount) {
     /** The order of a file without a header. */
     static final Columns DEFAULT = new Columns(0, 1, 2, 3);
 
-    private static final Pattern NUMBER = Pattern.compile("[^\\p{L}0-9]*[0-9][^\\p{L}]*");
+    private static final Pattern NUMBER = Pattern.compile("[^\\p{L}0-9]*[0-9][^\\p{L}]*([eE]\\+[0-9]+)?");
     private static final Pattern DATE_OR_TIME = Pattern.compile("[0-9]+([-/:]|\\.[0-9]{1,2}\\.)[0-9].*");
 
     /** Returns the columns of a header, or null unless the row contains each of the four names exactly once. */

@@ -1,6 +1,7 @@
 package io.murmuration.examples.bank.payments;
 
 import io.murmuration.examples.bank.ledger.Names;
+import java.math.BigDecimal;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ public record Row(
     public static final String HEADER = "id,from,to,amount";
 
     private static final Pattern AMOUNT = Pattern.compile("[0-9]{1,19}");
+
+    /** With more decimal places, the point could separate thousands, or euros from cents. */
+    private static final Pattern FLOATING = Pattern.compile("[0-9]{1,18}\\.0|[0-9]\\.[0-9]{1,30}[eE]\\+?[0-9]{1,2}");
 
     /** The result of parsing a line. */
     public sealed interface Parsed permits Good, Bad {}
@@ -92,6 +96,14 @@ public record Row(
 
     /** Returns the amount, or 0 if it is invalid. */
     private static long amount(String text) {
+        if (FLOATING.matcher(text).matches()) {
+            // A digit that is not written, or that a double cannot hold, may have been rounded away.
+            BigDecimal number = new BigDecimal(text);
+            boolean exact = number.scale() >= 0
+                    && number.stripTrailingZeros().scale() <= 0
+                    && number.toBigInteger().bitLength() <= 53;
+            return exact ? number.longValueExact() : 0;
+        }
         if (!AMOUNT.matcher(text).matches()) {
             return 0;
         }

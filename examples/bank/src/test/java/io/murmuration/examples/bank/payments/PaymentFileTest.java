@@ -143,7 +143,22 @@ class PaymentFileTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"1,200", "\"1,200\"", "1,200.00", "12,50", "12.00", "1.200", "1 200", "1.2E+3", "$12", "-5"})
+            strings = {
+                "1,200",
+                "\"1,200\"",
+                "1,200.00",
+                "12,50",
+                "12.00",
+                "1.200",
+                "1 200",
+                "1.2E+3",
+                "12.000",
+                "1200.5",
+                "1.2005E+03",
+                "9007199254740993.0",
+                "$12",
+                "-5"
+            })
     void neverReinterpretsAnAmount(String amount) throws Exception {
         for (String extra : List.of("", ",", ",note")) {
             for (String end : List.of("\n", ",\n")) {
@@ -151,6 +166,13 @@ class PaymentFileTest {
                         .containsExactlyElementsOf(badThenPayments(2));
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1200.0", "1.200E+03", "1.2000000e3"})
+    void readsAWholeAmountThatIsWrittenAsAFloat(String amount) throws Exception {
+        assertThat(read("id,from,to,amount\nt0,,ann," + amount + "\n"))
+                .isEqualTo(read("id,from,to,amount\nt0,,ann,1200\n"));
     }
 
     @Test
