@@ -24,4 +24,17 @@ public interface GroupAdmin {
      *     never sent, and with an {@link OutcomeUnknownException} if there is no result before the timeout
      */
     CompletionStage<MembersView> transferLeadership(String node, Duration timeout);
+
+    /**
+     * Removes the data that was deleted or overwritten before this call from the disks of all members, while the group
+     * keeps serving. Each member rewrites its state and its node's journal. It is safe to repeat.
+     *
+     * @param timeout how long to wait; must be positive
+     * @return what can still hold such data, once every member is done. Fails with a {@link DeclinedException} that
+     *     names the members that have failed or are not done in time, and also below feature level 6
+     * @since 0.4.0
+     */
+    default CompletionStage<PurgeResult> purge(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot purge.");
+    }
 }

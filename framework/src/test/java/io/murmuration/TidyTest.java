@@ -36,7 +36,7 @@ final class TidyTest {
 
     /** Packages whose types are public only so that their neighbors can use them. */
     private static final Pattern INTERNAL = Pattern.compile(
-            "/io/murmuration/(actor|codec|core|pekko|security|http/json|spring/settings|bootstrap/(admin|health)|"
+            "/io/murmuration/(actor|codec|core|data|pekko|security|http/json|spring/settings|bootstrap/(admin|health)|"
                     + "(persistence|sharding|testkit/sim|tool)/\\w+)/");
 
     private static final Pattern LINK = Pattern.compile("\\]\\(<?([^)\\s>]+)|^\\[[^\\]]+\\]: (\\S+)");

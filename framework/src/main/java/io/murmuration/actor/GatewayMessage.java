@@ -182,6 +182,10 @@ public interface GatewayMessage {
      */
     record Verify(long askedAt, long deadline, PendingResult outcome, Consumer<String> progress) implements Asked {}
 
+    /** Runs the first phase of a purge, or with an id for the journals the second. {@code progress} must not block. */
+    record Purge(@Nullable UUID scrub, long askedAt, long deadline, PendingResult outcome, Consumer<String> progress)
+            implements Asked {}
+
     /** Makes a client look for its group until the deadline. The outcome is whether it has found it by now. */
     record FindGroup(long askedAt, long deadline, PendingResult outcome) implements Asked {}
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The messages of a replica's Log. */
 public sealed interface LogMessage
         permits LogMessage.Local,
+                PurgeStep,
                 ReplicaRefs,
                 SnapshotsMessage.ToLog,
                 StoreMessage.Written,

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The messages of a replica's Machine. */
 public sealed interface MachineMessage
-        permits MachineMessage.Local, ReplicaRefs, ReplyPath, SnapshotsMessage.ToMachine, Wire {
+        permits MachineMessage.Local, PurgeStep.Ended, ReplicaRefs, ReplyPath, SnapshotsMessage.ToMachine, Wire {
     /** Messages that never leave the node. */
     sealed interface Local extends MachineMessage {}
 

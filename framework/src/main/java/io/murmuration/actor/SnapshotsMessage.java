@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of a replica's Snapshots, and those that it sends to the replica's other actors. */
-public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, ReplicaRefs, Wire {
+public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, PurgeStep, ReplicaRefs, Wire {
     /** Messages that never leave the node. */
     sealed interface Local extends SnapshotsMessage {}
 

@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The messages of a replica's Store, and its replies. */
-public sealed interface StoreMessage permits ReplicaRefs, StoreMessage.Write, StoreMessage.Read, StoreMessage.Finish {
+public sealed interface StoreMessage
+        permits PurgeStep, ReplicaRefs, StoreMessage.Write, StoreMessage.Read, StoreMessage.Finish {
     /** The actor that submits a write. Each owner has its own sequence numbers. */
     enum Owner {
         /** The group actor: records of bootstrap, recovery and halts. */

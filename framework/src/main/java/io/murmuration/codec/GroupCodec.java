@@ -95,6 +95,7 @@ public class GroupCodec implements Codec {
     private final HashedParts parts;
     private final ValueForms valueForms;
     private final boolean entities;
+    private @Nullable ValueJson json;
     /** Encodes strings that Pekko's string serializer would alter. Null if no reply or state is a bare string. */
     private final @Nullable CborMapping escapedText;
 
@@ -233,6 +234,17 @@ public class GroupCodec implements Codec {
 
     ValueForms valueForms() {
         return valueForms;
+    }
+
+    Encoded encodeAs(Object value, JavaType declared) {
+        return checked(value, true, () -> declared).encoded();
+    }
+
+    synchronized ValueJson json() {
+        if (json == null) {
+            json = new ValueJson(this, cbor);
+        }
+        return json;
     }
 
     private List<CborMapping> forms() {
@@ -637,7 +649,7 @@ public class GroupCodec implements Codec {
         return new CborEncoder(wrappers.of(wrapper, cbor.mapper().constructType(content.getClass())), cbor.roundTrip());
     }
 
-    private CborMapping stateFormOf(String manifest) {
+    CborMapping stateFormOf(String manifest) {
         return escapedText != null && manifest.equals(escapedText.manifest())
                 ? escapedText
                 : manifests.readingState(typeOf(manifest));

@@ -7,6 +7,7 @@ import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
+import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.EntityTable;
@@ -90,8 +91,7 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
 
     private static List<Action> scoped(
             List<Action> actions, String key, Kind kind, Kinds kinds, EntityRows rows, Meta meta) {
-        String own = key.replace("%", "%25").replace("/", "%2F") + "/";
-        String prefix = kind.name().isEmpty() ? own : "/" + kind.name() + "/" + own;
+        String prefix = TimerKey.prefix(kind.name(), key);
         List<Action> scoped = new ArrayList<>(actions.size());
         for (Action action : actions) {
             if (action instanceof Action.Schedule timer) {

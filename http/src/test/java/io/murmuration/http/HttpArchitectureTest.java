@@ -12,6 +12,8 @@ import io.murmuration.actor.feed.ClientFeed;
 import io.murmuration.actor.feed.FeedCursor;
 import io.murmuration.codec.cbor.DataClass;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.codec.json.BadValue;
+import io.murmuration.codec.json.TimeInput;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.spi.GroupHost;
@@ -38,6 +40,8 @@ final class HttpArchitectureTest {
                         .or(belongToAnyOf(
                                 SealedTypes.class,
                                 DataClass.class,
+                                TimeInput.class,
+                                BadValue.class,
                                 ClientDetails.class,
                                 ClientFeed.class,
                                 FeedCursor.class,

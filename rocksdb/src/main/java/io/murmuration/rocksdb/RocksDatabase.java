@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
@@ -25,6 +26,7 @@ final class RocksDatabase implements TableEngine.Database {
 
     private final RocksDB db;
     private final OpenFiles files;
+    private final FullCompaction compaction;
     final long slowStepNanos;
     private final EmptyRanges empty = new EmptyRanges();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
@@ -36,6 +38,7 @@ final class RocksDatabase implements TableEngine.Database {
         this.files = files;
         this.slowStepNanos = slowStepNanos;
         this.db = db;
+        this.compaction = new FullCompaction(db);
     }
 
     static TableFailed failure(RocksDBException cause) {
@@ -129,6 +132,16 @@ final class RocksDatabase implements TableEngine.Database {
         } catch (RocksDBException e) {
             throw failure(e);
         }
+    }
+
+    @Override
+    public BooleanSupplier compact() {
+        return compaction.run();
+    }
+
+    @Override
+    public void cancelCompaction() {
+        compaction.cancel();
     }
 
     @Override

@@ -32,6 +32,7 @@ import org.rocksdb.WriteBufferManager;
  */
 public final class RocksDbEngine implements TableEngine {
     private static final long MIB = 1 << 20;
+    static final long MANIFEST_BYTES = MIB / 4;
     private static final int FILTER_BITS_PER_KEY = 10;
 
     /** Keeps indices and filters in the cache while rows pass through it. */
@@ -112,7 +113,7 @@ public final class RocksDbEngine implements TableEngine {
                 // Each part of the cache of open files would round its share up.
                 .setTableCacheNumshardbits(0)
                 // Every checkpoint copies the manifest.
-                .setMaxManifestFileSize(MIB / 4)
+                .setMaxManifestFileSize(MANIFEST_BYTES)
                 .setAllowFAllocate(false)
                 .setAvoidFlushDuringShutdown(true)
                 .setStatistics(statistics)

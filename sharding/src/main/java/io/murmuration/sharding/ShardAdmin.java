@@ -2,6 +2,7 @@ package io.murmuration.sharding;
 
 import io.murmuration.DeclinedException;
 import io.murmuration.GroupAdmin;
+import io.murmuration.PurgeResult;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -84,4 +85,15 @@ public interface ShardAdmin {
      *     why backups taken meanwhile are not a consistent cut
      */
     CompletionStage<Optional<String>> resumeDeliveries(UUID id, Duration timeout);
+
+    /**
+     * Purges every shard, as {@link GroupAdmin#purge} describes.
+     *
+     * @param timeout how long to wait for all shards together
+     * @return what can still hold deleted data, once every member of every shard is done
+     * @since 0.4.0
+     */
+    default CompletionStage<PurgeResult> purge(Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot purge.");
+    }
 }

@@ -15,6 +15,7 @@ import io.murmuration.codec.cbor.CborTags;
 import io.murmuration.codec.cbor.ConversionTracker;
 import io.murmuration.codec.cbor.EscapingGenerator;
 import io.murmuration.codec.cbor.IterationOrder;
+import io.murmuration.codec.cbor.JsonTags;
 import io.murmuration.codec.cbor.LargeContainers;
 import io.murmuration.codec.cbor.Migration;
 import io.murmuration.codec.cbor.MigrationModule;
@@ -152,6 +153,19 @@ public final class CborMapping {
         try (JsonGenerator out = writer.createGenerator(to)) {
             writer.writeValue(mode.escapes() ? new EscapingGenerator(out) : out, value);
         }
+    }
+
+    public void writeJson(Object value, JsonTags.Writing out) throws IOException {
+        Objects.requireNonNull(writers.get(WriteMode.TAGGED)).writeValue(out, value);
+    }
+
+    public boolean migrates() {
+        return reader.getAttributes().getAttribute(MigrationModule.Steps.class) != null;
+    }
+
+    /** A reader of another mapper, with this mapping's type and migrations. */
+    public ObjectReader readerOf(ObjectMapper other) {
+        return other.readerFor(type).with(reader.getAttributes());
     }
 
     private byte[] writeExactly(Object value, WriteMode mode) throws IOException {

@@ -1,12 +1,15 @@
 package io.murmuration.actor.cbor;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.murmuration.codec.cbor.AliasModule;
 import io.murmuration.codec.cbor.DataClassModule;
+import io.murmuration.codec.cbor.JsonScalars;
 import io.murmuration.codec.cbor.MigrationModule;
 import io.murmuration.codec.cbor.ReleasedRecords;
 import io.murmuration.codec.cbor.SealedTypes;
@@ -119,6 +122,18 @@ public class CborSerializer extends SerializerWithStringManifest {
     /** The mapper without {@link TaggedEncodingModule}. */
     public ObjectMapper plainMapper() {
         return plain;
+    }
+
+    /** Creates a mapper that reads the same types from JSON, with or without migrations. */
+    @SuppressWarnings("deprecation") // a mapper from Pekko has no builder
+    public ObjectMapper newJsonMapper(boolean migrates) {
+        ObjectMapper json = plain.copy()
+                .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+                .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                .registerModule(JsonScalars.module());
+        return (migrates ? json.registerModule(new MigrationModule(mapper, this::form)) : json)
+                .registerModule(new TaggedEncodingModule(plain));
     }
 
     public Aliases aliases() {

@@ -144,4 +144,11 @@ final class EntityScanDriver {
     String sentence() {
         return Remedy.named(found.sentence(), replica.group());
     }
+
+    /** Begins a running scan again, because it would keep the files from before a compaction for minutes. */
+    void leaveOldFiles() {
+        if (scan != null) {
+            start();
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.murmuration.actor.driver;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.PurgeStep;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StoreMessage;
@@ -49,6 +50,9 @@ public final class LogDriver {
     public void receive(LogMessage message) {
         long now = host.nanos();
         perform(decide(message, now));
+        if (message instanceof PurgeStep step && core.hasDroppedTo(step.index())) {
+            host.toStore(step);
+        }
         if (disk.adjust(core.retainedBytes(), now)) {
             perform(core.shareDisk(disk.routineShare(), disk.limit(), now));
         }
@@ -116,6 +120,8 @@ public final class LogDriver {
             return core.compact(m.snapshot(), now);
         } else if (message instanceof SnapshotsMessage.Lost m) {
             return core.lost(m.id());
+        } else if (message instanceof PurgeStep m) {
+            return core.dropTo(m.index(), now);
         } else if (message instanceof SnapshotsMessage.Install m) {
             return core.install(m.last(), m.members(), m.image(), now);
         } else if (message instanceof SnapshotsMessage.Pulled m) {

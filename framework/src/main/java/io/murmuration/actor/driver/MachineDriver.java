@@ -3,6 +3,7 @@ package io.murmuration.actor.driver;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.PurgeStep;
 import io.murmuration.actor.ReplyPath;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
@@ -51,6 +52,7 @@ public final class MachineDriver implements Port {
     private final Executor prompt;
     private final LeaderTasksDriver leading;
     private final EntityScanDriver scan;
+    private final ReplicaPurges purges;
     private final @Nullable FeedDriver feed;
     private final WakeTimer timer;
     private final Runnable wake;
@@ -99,6 +101,7 @@ public final class MachineDriver implements Port {
         this.memory = new MachineMemory(core, budget, host, wake);
         this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects, memory);
         this.scan = new EntityScanDriver(replica, core, host, scans, background);
+        this.purges = new ReplicaPurges(replica, core, host, copying, scan::leaveOldFiles);
         FeedRows events = core.appliedState().feed();
         this.feed = events == null ? null : new FeedDriver(core, events, host, budget.scans(), copying);
         this.background = background;
@@ -278,6 +281,8 @@ public final class MachineDriver implements Port {
             return core.hashed(m.result());
         } else if (message instanceof MachineMessage.Scanned m) {
             scan.scanned(m);
+        } else if (message instanceof PurgeStep.Ended m) {
+            purges.ended(m);
         } else if (message instanceof MachineMessage.StateHashed m) {
             Objects.requireNonNull(stateHashes).ended(m.hash());
         } else if (message instanceof MachineMessage.SendResults m) {
@@ -298,6 +303,10 @@ public final class MachineDriver implements Port {
     private List<Effect> fromNode(Wire wire) {
         if (wire.body() instanceof MachineRpc.HashWanted wanted && replica.owns(wire)) {
             return core.hashWanted(wire.from().node(), wanted, host.nanos());
+        }
+        if (wire.body() instanceof MachineRpc.PurgeWanted wanted && replica.owns(wire)) {
+            purges.wanted(wire.from().node(), wanted);
+            return List.of();
         }
         if (wire.body() instanceof MachineRpc.CannotRead report && replica.owns(wire)) {
             leading.cannotRead(wire.from(), report.keys());

@@ -62,4 +62,8 @@ public final class SerialJobs {
         }
         continuation.run();
     }
+
+    boolean isIdle() {
+        return jobs.isEmpty();
+    }
 }

@@ -1,5 +1,6 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.actor.PurgeStep;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.Wire;
@@ -18,6 +19,7 @@ import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.Port;
 import io.murmuration.core.snapshot.Snapshots;
+import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -40,6 +42,12 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         void load(Effect.Load effect);
 
         void deleteBelow(Effect.DeleteBelow effect);
+
+        /**
+         * Deletes the snapshots below an index, and lets their backups expire. Returns whether they are known to be
+         * gone.
+         */
+        boolean purgeBelow(long index);
     }
 
     /** A smaller download is not what fills the heap. */
@@ -55,6 +63,10 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     private final NodeMemory memory;
     private final WakeTimer timer;
     private int abandoned;
+
+    /** The step for which a snapshot was requested last. */
+    private @Nullable PurgeStep requestedFor;
+
     private @Nullable TableTransfers tables;
 
     /** What is being saved, if the machine has entities. */
@@ -132,11 +144,39 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
             return core.membersAre(m.members(), now);
         } else if (message instanceof SnapshotsMessage.Requested) {
             return core.requested();
+        } else if (message instanceof PurgeStep m) {
+            return m.kind() == PurgeStep.Kind.SNAPSHOT ? takeFor(m, now) : retireFor(m);
         } else if (message instanceof SnapshotsMessage.Wake) {
             timer.fired();
             return core.wake(now);
         }
         throw new IllegalArgumentException("The snapshot actor cannot handle " + message + ".");
+    }
+
+    private List<Effect> takeFor(PurgeStep step, long now) {
+        Held held = core.newest();
+        SnapshotsView.Failure failure = core.view(now).failure();
+        if (held != null && held.id().index() >= step.index()) {
+            host.toMachine(step.ended(held.id().index(), 0));
+        } else if (failure != null && step.equals(requestedFor)) {
+            host.toMachine(step.failed("Its snapshot has failed: " + failure.why() + "."));
+        } else if (!core.isTaking()) {
+            requestedFor = step;
+            return core.requested();
+        }
+        return List.of();
+    }
+
+    private List<Effect> retireFor(PurgeStep step) {
+        if (core.isCovered(step.index()) && storage.purgeBelow(step.index())) {
+            Runnable ended = () -> host.toMachine(step.ended(0, 0));
+            if (tables == null) {
+                ended.run();
+            } else {
+                tables.purgeBelow(step.index(), ended);
+            }
+        }
+        return List.of();
     }
 
     private List<Effect> fromNode(Wire wire, long now) {

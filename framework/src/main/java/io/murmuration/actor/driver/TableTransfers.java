@@ -250,6 +250,13 @@ final class TableTransfers {
         deletions.addAction(() -> tables.deleteBelow(index));
     }
 
+    /** Calls {@code then} unless older rows remain. */
+    void purgeBelow(long index, Runnable then) {
+        if (deletions.isIdle()) {
+            deletions.add(() -> tables.purgeBelow(index) ? then : () -> {});
+        }
+    }
+
     void unsaved(Blocks snapshot) {
         deletions.addAction(() -> tables.unsaved(snapshot));
     }

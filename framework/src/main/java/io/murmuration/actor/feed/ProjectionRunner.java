@@ -104,7 +104,7 @@ public final class ProjectionRunner<E> {
 
     /** Completes with whether this node has claimed the shard. */
     private synchronized CompletionStage<Boolean> decide(FeedView view) {
-        if (closed || !view.active()) {
+        if (closed || !view.active() || recordIn(view).isRetired()) {
             return CompletableFuture.completedFuture(false);
         }
         ProjectionRecord known = recordIn(view);

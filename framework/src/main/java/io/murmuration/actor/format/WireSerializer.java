@@ -27,6 +27,7 @@ public class WireSerializer extends SerializerWithStringManifest implements Byte
                     LogFormats.machine(),
                     LineageFormat.messages(),
                     HashFormats.messages(),
+                    PurgeFormats.messages(),
                     ClientFormats.client()));
 
     @Override

@@ -4,9 +4,13 @@ import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
 import io.murmuration.Versioned;
 import io.murmuration.actor.GatewayMessage;
+import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.apply.entities.RowCodec;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Intervention;
+import io.murmuration.data.DataAccess;
+import io.murmuration.data.EntityQuery;
+import io.murmuration.data.Purge;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
@@ -14,16 +18,19 @@ import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link GroupClient} on top of a {@link Gateway}. Thread-safe. */
-public sealed class GatewayClient implements GroupClient, FeedAccess permits GatewayRemoteClient, GatewayReplica {
+public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
+        permits GatewayRemoteClient, GatewayReplica {
     final String group;
     final RequestSubmitter submitter;
     final GroupSettings settings;
@@ -224,5 +231,29 @@ public sealed class GatewayClient implements GroupClient, FeedAccess permits Gat
     @Override
     public boolean isStopped() {
         return submitter.stopped() != null;
+    }
+
+    @Override
+    public long nanos() {
+        return submitter.port().nanos();
+    }
+
+    @Override
+    public CompletionStage<Purge.Phase> purge(
+            int shard, @Nullable UUID scrub, Duration timeout, Consumer<String> progress) {
+        return submitter.call(
+                timeout,
+                call -> new GatewayMessage.Purge(scrub, call.askedAt(), call.deadline(), call.outcome(), progress));
+    }
+
+    @Override
+    public CompletionStage<byte[]> inspect(int shard, EntityQuery query, Duration timeout) {
+        return submitter
+                .<KeyLookup.Result>call(timeout, call -> inspection(query, call))
+                .thenApply(EntityLookup::jsonOf);
+    }
+
+    GatewayMessage.Asked inspection(EntityQuery query, RequestSubmitter.Call call) {
+        return new GatewayMessage.Query(query.encoded(), call.askedAt(), call.deadline(), call.outcome());
     }
 }

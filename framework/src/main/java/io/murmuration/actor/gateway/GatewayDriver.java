@@ -34,7 +34,9 @@ import io.murmuration.core.client.Failure;
 import io.murmuration.core.client.Request;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.data.EntityQuery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -132,6 +134,8 @@ public final class GatewayDriver implements ClientDriver.Host {
     private final ClientDriver driver;
     private final CompletionDispatcher completions;
     private final GatewayVerifier verifier;
+    private final GatewayPurges purges;
+    private final RandomGenerator random;
     private final WaitDriver waits;
     private final AnswerWindow answers;
     /** Null on a node with a replica. */
@@ -204,6 +208,8 @@ public final class GatewayDriver implements ClientDriver.Host {
                 : null;
         this.driver = new ClientDriver(group, node, client, this);
         this.verifier = new GatewayVerifier(group, settings, host, context.random(), completions, driver::groupId);
+        this.purges = new GatewayPurges(group, settings, host, new PurgeOwner(), completions);
+        this.random = context.random();
         this.waits = new WaitDriver(
                 new WaitDriver.Context(
                         group,
@@ -274,6 +280,12 @@ public final class GatewayDriver implements ClientDriver.Host {
             verifier.start(verify.deadline(), verify.outcome(), verify.progress());
             return;
         }
+        if (asked instanceof GatewayMessage.Purge purge) {
+            purges.start(
+                    purge,
+                    Objects.requireNonNullElseGet(purge.scrub(), () -> new UUID(random.nextLong(), random.nextLong())));
+            return;
+        }
         if (asked instanceof GatewayMessage.Await await) {
             waits.start(await);
             return;
@@ -299,7 +311,8 @@ public final class GatewayDriver implements ClientDriver.Host {
             reads.put(request.number(), new PendingRead(read, null));
             effects = read.local() ? client.readLocal(request, now) : client.read(request, now);
         } else if (asked instanceof GatewayMessage.Query query) {
-            (KeyedCommand.isKeyed(query.query()) ? keyLookups : queries).put(request.number(), query.outcome());
+            (KeyedCommand.isKeyed(query.query()) || EntityQuery.isOne(query.query()) ? keyLookups : queries)
+                    .put(request.number(), query.outcome());
             effects = client.query(request, query.query(), now);
         } else {
             commands.put(request.number(), asked.outcome());
@@ -436,7 +449,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     }
 
     private void onWire(Wire wire) {
-        if (verifier.receive(wire)) {
+        if (verifier.receive(wire) || purges.receive(wire)) {
             return;
         }
         UUID id = driver.groupId();
@@ -571,6 +584,7 @@ public final class GatewayDriver implements ClientDriver.Host {
                 .forEach(pending -> completions.decided(
                         pending, caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
         verifier.stop(closeReason);
+        purges.stop(closeReason);
         waits.close(closeReason);
         answers.close();
         if (remoteQueries != null) {
@@ -640,6 +654,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     public void answer(Effect.Answer answer) {
         lastFailure = "";
         answered++;
+        purges.answered(answer);
         completions.decided(commands.remove(answer.number()), caller -> replies.command(answer, caller));
     }
 
@@ -659,6 +674,7 @@ public final class GatewayDriver implements ClientDriver.Host {
 
     @Override
     public void fail(Effect.Fail fail) {
+        purges.failed(fail);
         PendingRead read = reads.remove(fail.number());
         RuntimeException exception =
                 ResultTranslator.exception(read == null ? fail : withCause(fail, read), lastFailure, group);
@@ -724,5 +740,35 @@ public final class GatewayDriver implements ClientDriver.Host {
     @Override
     public void flushSoon() {
         host.toGateway(new GatewayMessage.Flush());
+    }
+
+    private final class PurgeOwner implements GatewayPurges.Owner {
+        @Override
+        public long nextNumber() {
+            return ++lastNumber;
+        }
+
+        @Override
+        public void submit(Request request, Encoded command) {
+            if (usage != null) {
+                usage.request(request.deadline());
+            }
+            driver.perform(client.ask(request, command, nanos()));
+        }
+
+        @Override
+        public @Nullable UUID groupId() {
+            return driver.groupId();
+        }
+
+        @Override
+        public List<String> voters() {
+            return client.knownVoters();
+        }
+
+        @Override
+        public @Nullable String whyDown() {
+            return replicaUp ? null : why;
+        }
     }
 }

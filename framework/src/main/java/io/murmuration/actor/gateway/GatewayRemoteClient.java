@@ -4,7 +4,9 @@ import io.murmuration.GroupAdmin;
 import io.murmuration.GroupSettings;
 import io.murmuration.MembersView;
 import io.murmuration.Membership;
+import io.murmuration.PurgeResult;
 import io.murmuration.RemoteClient;
+import io.murmuration.data.Purge;
 import io.murmuration.machine.MachineOptions;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +38,11 @@ public final class GatewayRemoteClient extends GatewayClient implements RemoteCl
     @Override
     public GroupAdmin admin() {
         return this;
+    }
+
+    @Override
+    public CompletionStage<PurgeResult> purge(Duration timeout) {
+        return Purge.start(this, timeout, progress -> {});
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.murmuration.MembersView;
 import io.murmuration.Membership;
 import io.murmuration.NotAppliedException;
 import io.murmuration.PendingWork;
+import io.murmuration.PurgeResult;
 import io.murmuration.Replica;
 import io.murmuration.ReplicaAdmin;
 import io.murmuration.ReplicaRole;
@@ -26,6 +27,8 @@ import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.apply.rows.RowPage;
 import io.murmuration.core.model.Codec;
+import io.murmuration.data.EntityQuery;
+import io.murmuration.data.Purge;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
@@ -205,6 +208,18 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     }
 
     @Override
+    GatewayMessage.Asked inspection(EntityQuery query, RequestSubmitter.Call call) {
+        return new GatewayMessage.Read(
+                new EntityLookup(query, codec, Integer.MAX_VALUE),
+                false,
+                call.askedAt(),
+                call.deadline(),
+                call.outcome(),
+                outcome -> submitter.forwardEncoded(
+                        query::encoded, new RequestSubmitter.Call(call.askedAt(), call.deadline(), outcome)));
+    }
+
+    @Override
     public ReplicaAdmin admin() {
         return this;
     }
@@ -264,6 +279,11 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     public CompletionStage<StateComparison> verify(Duration timeout, Consumer<String> progress) {
         return submitter.call(
                 timeout, call -> new GatewayMessage.Verify(call.askedAt(), call.deadline(), call.outcome(), progress));
+    }
+
+    @Override
+    public CompletionStage<PurgeResult> purge(Duration timeout) {
+        return Purge.start(this, timeout, progress -> {});
     }
 
     @Override

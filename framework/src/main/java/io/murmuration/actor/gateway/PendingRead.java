@@ -79,6 +79,8 @@ final class PendingRead {
         Object subject = read.query() instanceof SpelledKeys.Lookup ? Objects.requireNonNull(keys) : state;
         if (read.query() instanceof QueryEvaluator.FeedRead) {
             subject = Objects.requireNonNull(feed);
+        } else if (read.query() instanceof EntityLookup) {
+            subject = Objects.requireNonNull(keys).state();
         }
         try {
             Object value = read.query().apply(subject, applied);

@@ -17,6 +17,7 @@ import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Peer;
+import io.murmuration.data.EntityQuery;
 import io.murmuration.machine.Query;
 import java.util.Locale;
 import java.util.Map;
@@ -160,6 +161,9 @@ final class RemoteQueryHandler {
         KeyedCommand keyed = KeyedCommand.of(query);
         if (keyed != null) {
             return new SpelledKeys.Lookup(keyed);
+        }
+        if (EntityQuery.isOne(query)) {
+            return new EntityLookup(EntityQuery.of(query), codec, replyBytesMax);
         }
         Query<?> decoded = decode(query);
         if (decoded instanceof FeedQuery<?>) {

@@ -238,7 +238,7 @@ public final class RequestSubmitter {
         forwardEncoded(() -> encode(query), new Call(call.askedAt(), call.deadline(), outcome));
     }
 
-    private void forwardEncoded(Supplier<Encoded> query, Call call) {
+    void forwardEncoded(Supplier<Encoded> query, Call call) {
         try {
             if (!inbox.offer(new GatewayMessage.Query(query.get(), call.askedAt(), call.deadline(), call.outcome()))) {
                 throw overloaded();

@@ -115,7 +115,7 @@ public final class NodeTables implements Extension {
         }
     }
 
-    private static boolean isEmbedded(GroupSettings settings) {
+    static boolean isEmbedded(GroupSettings settings) {
         return settings.journalPlugin().equals("murmuration.journal") && hasDirectory(settings);
     }
 

@@ -107,7 +107,7 @@ final class SnapshotWaiters {
                 answer(held, null);
                 return;
             }
-            leases.add(export::close);
+            leases.add(held.id().index(), export::close);
             answer(held, BackupFormat.header(group, context.id(), held, export, millis));
         });
     }

@@ -119,6 +119,8 @@ public final class SnapshotsActor {
                 .lookup(coder.table() == SnapshotSettings.Table.DISK ? NodeTables.IO_DISPATCHER : DISPATCHER);
         private final BackgroundTasks background =
                 new BackgroundTasks(threads, action -> getSelf().tell(new Completion(action), getSelf()));
+        private final BackupLeases leases =
+                new BackupLeases(getContext().getSystem().scheduler(), threads);
         private final SnapshotLoads loads = new SnapshotLoads(this::load, this::retryLoad);
         private final FatalErrorGuard.Guard errorGuard = new FatalErrorGuard.Guard();
         private boolean loadRequested;
@@ -130,6 +132,7 @@ public final class SnapshotsActor {
         private @Nullable ActorRef<GroupMessage> reseedReplyTo;
 
         private long savingAt;
+        private long deletedUpTo;
         /** Deletes the snapshots from before a reseed. It cannot recognize a new snapshot, so saves wait for it. */
         private @Nullable SnapshotPurge purge;
 
@@ -192,7 +195,10 @@ public final class SnapshotsActor {
                     .match(
                             DeleteSnapshotFailure.class,
                             result -> guarded(() -> deleted(result.metadata().sequenceNr(), result.cause())))
-                    .match(DeleteSnapshotsSuccess.class, deleted -> {})
+                    .match(
+                            DeleteSnapshotsSuccess.class,
+                            deleted -> deletedUpTo =
+                                    Math.max(deletedUpTo, deleted.criteria().maxSequenceNr()))
                     .match(DeleteSnapshotsFailure.class, this::deleteFailed)
                     .build();
         }
@@ -246,11 +252,7 @@ public final class SnapshotsActor {
                                 throw new IllegalStateException(why);
                             }));
                 }
-                waiters = new SnapshotWaiters(
-                        context,
-                        driver,
-                        this::read,
-                        new BackupLeases(getContext().getSystem().scheduler(), threads));
+                waiters = new SnapshotWaiters(context, driver, this::read, leases);
             }
         }
 
@@ -414,6 +416,16 @@ public final class SnapshotsActor {
             if (effect.index() > 0) {
                 deleteSnapshots(SnapshotSelectionCriteria.create(effect.index() - 1, Long.MAX_VALUE));
             }
+        }
+
+        @Override
+        public boolean purgeBelow(long index) {
+            leases.endBelow(index);
+            boolean gone = deletedUpTo >= index - 1;
+            if (!gone) {
+                deleteBelow(new Effect.DeleteBelow(index));
+            }
+            return gone;
         }
 
         private SnapshotsDriver running() {

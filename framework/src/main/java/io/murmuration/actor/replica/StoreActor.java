@@ -2,6 +2,7 @@ package io.murmuration.actor.replica;
 
 import io.murmuration.GroupSettings;
 import io.murmuration.actor.GroupMessage;
+import io.murmuration.actor.PurgeStep;
 import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.dispatch.FatalErrorGuard;
@@ -14,6 +15,7 @@ import io.murmuration.core.model.storage.JournalPrefix;
 import io.murmuration.core.model.storage.JournalRange;
 import io.murmuration.core.model.storage.LastBallot;
 import io.murmuration.pekko.JournalReader;
+import io.murmuration.persistence.MurmurationStorage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -133,6 +135,9 @@ public final class StoreActor {
         }
     }
 
+    /** The result is null if the journal must be asked again. */
+    private record Scrubbed(PurgeStep.@Nullable Ended result) {}
+
     private record RangeSink(long number, JournalRange range, List<StoreRecord> records) implements JournalReader.Sink {
         @Override
         public void event(long sequenceNr, Object event) {
@@ -161,6 +166,8 @@ public final class StoreActor {
         private long last;
 
         private long deleted;
+        private long confirmedDeleted;
+        private boolean scrubbing;
         private @Nullable ReplicaRefs refs;
         private final Deque<InFlight> inFlight = new ArrayDeque<>();
         private boolean finishing;
@@ -208,7 +215,11 @@ public final class StoreActor {
                     .match(StoreMessage.EntriesRead.class, this::answer)
                     .match(ReplicaRefs.class, received -> refs = received)
                     .match(StoreMessage.Finish.class, finish -> finish())
-                    .match(DeleteMessagesSuccess.class, done -> {})
+                    .match(PurgeStep.class, step -> guarded(() -> purge(step)))
+                    .match(Scrubbed.class, this::scrubbed)
+                    .match(
+                            DeleteMessagesSuccess.class,
+                            done -> confirmedDeleted = Math.max(confirmedDeleted, done.toSequenceNr()))
                     .match(DeleteMessagesFailure.class, this::notDeleted)
                     .build();
         }
@@ -258,6 +269,46 @@ public final class StoreActor {
             Objects.requireNonNull(refs, "Log starts after the Store has the references.")
                     .log()
                     .tell(result);
+        }
+
+        private void purge(PurgeStep step) {
+            if (step.kind() == PurgeStep.Kind.SCRUB) {
+                scrub(step);
+                return;
+            }
+            PurgeStep.Ended result = step.resultIn(prefix, last, confirmedDeleted);
+            if (result != null) {
+                tellMachine(result);
+            } else if (deleted >= step.sequence()) {
+                // The deletion may have failed.
+                deleteMessages(deleted);
+            }
+        }
+
+        private void scrub(PurgeStep step) {
+            PurgeStep.Ended ended = new PurgeStep.Ended(step, 0, 0, !NodeTables.isEmbedded(settings), null);
+            if (!settings.journalPlugin().equals("murmuration.journal")) {
+                tellMachine(ended);
+            } else if (!scrubbing) {
+                scrubbing = true;
+                var self = getSelf();
+                MurmurationStorage.get(getContext().getSystem())
+                        .monitor()
+                        .scrubJournal(step.purge())
+                        .whenComplete((done, failure) ->
+                                self.tell(new Scrubbed(failure == null && done ? ended : null), self));
+            }
+        }
+
+        private void scrubbed(Scrubbed scrubbed) {
+            scrubbing = false;
+            if (scrubbed.result() != null) {
+                tellMachine(scrubbed.result());
+            }
+        }
+
+        private void tellMachine(PurgeStep.Ended result) {
+            Objects.requireNonNull(refs).machine().tell(result);
         }
 
         private void write(StoreMessage.Write write) {

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -131,12 +132,19 @@ final class OpenTable implements TableFiles.Table {
     }
 
     @Override
+    public BooleanSupplier compact() {
+        BooleanSupplier released = whileOpen(database::compact);
+        return () -> whileOpen(released::getAsBoolean);
+    }
+
+    @Override
     public String checkpoint() {
         return whileOpen(() -> checkpoints.apply(database));
     }
 
     @Override
     public void close() {
+        database.cancelCompaction();
         lock.writeLock().lock();
         try {
             if (!closed) {

@@ -4,6 +4,7 @@ import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Rows on disk, ordered by the unsigned bytes of their keys. It has no write-ahead log, so a crash may lose any write
@@ -21,6 +22,13 @@ public interface RowStore extends AutoCloseable {
 
     /** Adds, replaces and deletes rows, which are in ascending order. */
     void write(List<Row> rows);
+
+    /**
+     * Rewrites its files without deleted and overwritten rows, while other threads read and write.
+     *
+     * @return tells whether the old files are gone, which earlier cursors delay. It may block
+     */
+    BooleanSupplier compact();
 
     /** The size of its files. */
     long diskBytes();

@@ -19,6 +19,7 @@ final class SourceRows implements AutoCloseable {
     private final @Nullable RowStore checkpoint;
     private final Supplier<RowCursor> cursors;
     private final Runnable closer;
+    private volatile boolean closed;
 
     private SourceRows(String name, @Nullable RowStore checkpoint, Supplier<RowCursor> cursors, Runnable closer) {
         this.name = name;
@@ -68,6 +69,11 @@ final class SourceRows implements AutoCloseable {
     @Override
     public void close() {
         closer.run();
+        closed = true;
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     /** The file has one checksum, so its rows are known to be intact only when the cursor has ended. */

@@ -17,6 +17,9 @@ final class Sources {
     /** The index of each source's snapshot. */
     private final Map<String, Long> needed = new HashMap<>();
 
+    /** The same for the sources that are being read, which keep their data on the disk even if they are deleted. */
+    private final Map<SourceRows, Long> opened = new HashMap<>();
+
     Sources(TableFiles files) {
         this.files = files;
     }
@@ -30,7 +33,19 @@ final class Sources {
 
     /** Returns null if the source has been deleted with its snapshot. */
     synchronized @Nullable SourceRows open(String source) {
-        return needed.containsKey(source) ? SourceRows.open(files, source) : null;
+        opened.keySet().removeIf(SourceRows::isClosed);
+        Long index = needed.get(source);
+        if (index == null) {
+            return null;
+        }
+        SourceRows rows = SourceRows.open(files, source);
+        opened.put(rows, index);
+        return rows;
+    }
+
+    synchronized boolean isReadBelow(long index) {
+        return opened.entrySet().stream()
+                .anyMatch(each -> each.getValue() < index && !each.getKey().isClosed());
     }
 
     /** The log is based on a snapshot of this run at or above an index. */

@@ -32,6 +32,7 @@ public final class TableDirectory implements TableFiles {
     private final Path directory;
     private final Supplier<@Nullable TableEngine> engine;
     private final Set<Runnable> closers = ConcurrentHashMap.newKeySet();
+    private final Set<Path> leftovers = ConcurrentHashMap.newKeySet();
 
     /** The files of the group's previous run in this process, whose background work may not have ended. */
     private @Nullable TableFiles previous;
@@ -191,6 +192,20 @@ public final class TableDirectory implements TableFiles {
     }
 
     @Override
+    public void finishDeletions() {
+        perform(() -> {
+            for (Path work : List.copyOf(leftovers)) {
+                deleteTree(work);
+                leftovers.remove(work);
+            }
+            if (Files.isDirectory(directory)) {
+                fsync(directory);
+            }
+            return true;
+        });
+    }
+
+    @Override
     public synchronized void close() {
         closed = true;
         closePrevious();
@@ -222,11 +237,12 @@ public final class TableDirectory implements TableFiles {
         return true;
     }
 
-    private static void deleteLeftover(Path work) {
+    private void deleteLeftover(Path work) {
         try {
             deleteTree(work);
-        } catch (IOException ignored) {
-            // The next run deletes it, or reports why it cannot.
+        } catch (IOException failed) {
+            // A purge or the next run deletes it, or reports why it cannot.
+            leftovers.add(work);
         }
     }
 

@@ -16,6 +16,9 @@ public interface TableEngine extends AutoCloseable {
          * data with this database, so its cost depends on the writes since the last one.
          */
         void checkpoint(Path directory);
+
+        /** Makes {@link #compact} fail soon, now and from now on. */
+        void cancelCompaction();
     }
 
     /**

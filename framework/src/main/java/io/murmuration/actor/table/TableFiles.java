@@ -38,6 +38,9 @@ public interface TableFiles extends AutoCloseable {
     /** Deletes all other sources. */
     void retain(Set<String> sources);
 
+    /** Repeats the deletions that have failed, and makes all durable. */
+    default void finishDeletions() {}
+
     /** Closes all tables and files. */
     @Override
     void close();

@@ -1,10 +1,12 @@
 package io.murmuration.actor.table;
 
 import io.murmuration.core.apply.Image;
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableReader;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Writes another node's snapshot into a new table as its chunks arrive. One thread at a time may use it. */
@@ -20,6 +22,9 @@ public final class TableImport {
     private final WorkingTable table;
     private @Nullable TableReader reader;
     private boolean headChecked;
+
+    /** The table of a snapshot without rows, which decoding creates. */
+    private @Nullable RowTable decoded;
 
     /** Collects a snapshot of another format, which has no rows. */
     private Blocks.@Nullable Builder whole;
@@ -52,7 +57,9 @@ public final class TableImport {
     public Result finish() {
         if (whole != null) {
             Blocks snapshot = whole.build();
-            return new Result(snapshots.decodeWithoutRows(snapshot), snapshot);
+            Image<?> image = snapshots.decodeWithoutRows(snapshot);
+            decoded = image.feed() != null ? image.feed() : RowTable.of(Objects.requireNonNull(image.state()));
+            return new Result(image, snapshot);
         }
         TableEnvelope envelope = reader == null ? null : reader.finish();
         if (envelope == null || !envelope.source().isEmpty()) {
@@ -64,5 +71,6 @@ public final class TableImport {
     /** Deletes the table, which the replica does not use. A checkpoint remains for its snapshot. */
     public void discard() {
         snapshots.discard(table);
+        snapshots.discard(decoded == null ? null : (WorkingTable) decoded.backing());
     }
 }

@@ -320,6 +320,20 @@ public final class TableSnapshots implements AutoCloseable {
         sources.deleteBelow(index);
     }
 
+    /** Like {@link #deleteBelow}. Returns whether no transfer or backup still keeps older rows on the disk. */
+    public boolean purgeBelow(long index) {
+        boolean alone;
+        synchronized (working) {
+            alone = working.size() <= 1;
+        }
+        sources.deleteBelow(index);
+        boolean gone = alone && !sources.isReadBelow(index);
+        if (gone) {
+            files.finishDeletions();
+        }
+        return gone;
+    }
+
     /** A snapshot that was encoded or imported could not be saved. */
     public void unsaved(Blocks snapshot) {
         if (TableEnvelope.hasSource(snapshot)) {
@@ -346,10 +360,10 @@ public final class TableSnapshots implements AutoCloseable {
 
     void discard(@Nullable WorkingTable table) {
         if (table != null) {
+            table.close();
             synchronized (working) {
                 working.remove(table);
             }
-            table.close();
         }
     }
 

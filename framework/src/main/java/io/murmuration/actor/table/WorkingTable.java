@@ -8,6 +8,7 @@ import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -189,6 +190,12 @@ final class WorkingTable implements Backing {
         if (failed != null) {
             throw failed;
         }
+    }
+
+    @Override
+    public BooleanSupplier compact() {
+        TableFiles.Table open = table;
+        return open == null ? () -> true : open.compact();
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class CborTags {
 
     /** Whether tags can be written. They cannot where Jackson buffers tokens. */
     static boolean canWrite(JsonGenerator out) {
-        return cbor(out) != null;
+        return cbor(out) != null || out instanceof JsonTags.Writing;
     }
 
     /** Tags the next value, if tags can be written. */
@@ -49,6 +49,8 @@ public final class CborTags {
         CBORGenerator cbor = cbor(out);
         if (cbor != null) {
             cbor.writeTag(tag);
+        } else if (out instanceof JsonTags.Writing json) {
+            json.tagNext(tag);
         }
     }
 
@@ -56,6 +58,8 @@ public final class CborTags {
     static int current(JsonParser in) {
         if (in instanceof CBORParser cbor) {
             return cbor.getCurrentTag();
+        } else if (in instanceof JsonTags.Reading json) {
+            return json.currentTag();
         }
         return in instanceof JsonParserDelegate wrapper ? current(wrapper.delegate()) : NONE;
     }

@@ -7,6 +7,7 @@ import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedTable;
 import io.murmuration.core.apply.rows.ManagedRows;
 import io.murmuration.core.apply.rows.RowKeys;
+import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -63,6 +64,7 @@ public final class AppliedState<S> {
     private final boolean standalone;
     private final boolean observed;
     private final KeptFolds kept = new KeptFolds(this);
+    private final Expiry expiry = new Expiry(this);
     private final ManagedRows rows = new ManagedRows(() -> Objects.requireNonNull(table()), this::replaceTable);
 
     private S state;
@@ -332,6 +334,10 @@ public final class AppliedState<S> {
         growth = check;
     }
 
+    public Expiry expiry() {
+        return expiry;
+    }
+
     public KeptFolds kept() {
         return kept;
     }
@@ -422,7 +428,12 @@ public final class AppliedState<S> {
             outcome = new Outcome(
                     proposed.sequence(),
                     id.index(),
-                    Interventions.apply(intervention, managed, now, change -> changeProjection(id, now, change)));
+                    Interventions.apply(
+                            intervention,
+                            managed,
+                            now,
+                            change -> changeProjection(id, now, change),
+                            () -> expiry.purge(now)));
             chain.add(id, now, Kind.carriedOut(outcome.reply()), 0);
             sessions.remember(proposed.session(), outcome);
         } else if (outcome == null) {
@@ -478,12 +489,21 @@ public final class AppliedState<S> {
             }
             return new Outcome(sequence, id.index(), reply);
         }
-        boolean retry = isRetry(keyed, used);
+        ManagedState.Key retried = retriedUse(keyed, used);
         // Replicas can disagree about the contents, and neither answer changes the state.
-        chain.add(id, now, retry || holdsTimers() ? Kind.REMEMBERED : Kind.ABORTED, 0);
-        return retry
-                ? new Outcome(sequence, used.index(), used.reply())
+        chain.add(id, now, retried != null || holdsTimers() ? Kind.REMEMBERED : Kind.ABORTED, 0);
+        return retried != null
+                ? new Outcome(sequence, retried.index(), retried.reply())
                 : new Outcome(sequence, id.index(), ReplyLimits.keyReused(used.index(), members.featureLevel()));
+    }
+
+    /** The latest use expires last, so the earlier ones decide only what a retry is told. */
+    private ManagedState.@Nullable Key retriedUse(KeyedCommand keyed, ManagedState.Key latest) {
+        ManagedState.Key use = latest;
+        for (int number = 1; use != null && !isRetry(keyed, use); number++) {
+            use = managed.keys.get(IdempotencyKeys.earlierUse(latest.key(), number));
+        }
+        return use;
     }
 
     boolean isRetry(KeyedCommand keyed, ManagedState.Key used) {

@@ -7,15 +7,21 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.Maintenance;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Applies an operator's {@link Intervention}. It decodes nothing, so it has the same result on every release. */
 final class Interventions {
     private Interventions() {}
 
     static Reply apply(
-            Intervention intervention, ManagedTables tables, LogTime now, Function<String, Reply> projections) {
+            Intervention intervention,
+            ManagedTables tables,
+            LogTime now,
+            Function<String, Reply> projections,
+            Supplier<Reply> purge) {
         return switch (intervention.kind()) {
             case PROJECTION -> projections.apply(intervention.target());
+            case PURGE -> purge.get();
             case RETRY_TIMER -> timer(intervention.target(), false, tables.timers);
             case DISCARD_TIMER -> timer(intervention.target(), true, tables.timers);
             case RETRY_TIMERS -> retryAll(tables.timers);

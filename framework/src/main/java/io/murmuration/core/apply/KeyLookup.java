@@ -42,4 +42,9 @@ public final class KeyLookup {
                 ? new Result(used.index(), used.reply())
                 : new Result(state.applied().index(), ReplyLimits.keyReused(used.index(), level));
     }
+
+    /** The state with its timers and effects, which must not be modified. */
+    public AppliedState<?> state() {
+        return state;
+    }
 }

@@ -358,6 +358,21 @@ public final class Sessions {
         }
     }
 
+    /** Replaces the replies of idle sessions by placeholders, however small they are. */
+    void eraseRepliesIdleFor(long millis) {
+        for (Session each : open.values()) {
+            if (nowMillis - each.usedMillis >= millis) {
+                bytes -= each.outcomes.eraseReplies();
+            }
+        }
+    }
+
+    long repliesWithData() {
+        return open.values().stream()
+                .mapToLong(each -> each.outcomes.repliesWithData())
+                .sum();
+    }
+
     private void shrink() {
         while (open.size() > bounds.sessions()) {
             dropEldest();

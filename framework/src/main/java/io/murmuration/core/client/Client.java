@@ -467,4 +467,9 @@ public final class Client {
         }
         return out;
     }
+
+    /** {@return the nodes that this client takes for the voters} */
+    public List<String> knownVoters() {
+        return nodes;
+    }
 }

@@ -277,6 +277,16 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
+    /** Drops the entries up to an index that a snapshot includes, without the usual tail for slow followers. */
+    public List<Effect> dropTo(long index, long now) {
+        state.prefix().trim(Math.min(index, pin(now)), 0, now);
+        return state.takeEffects();
+    }
+
+    public boolean hasDroppedTo(long index) {
+        return state.tail().base().index() >= index;
+    }
+
     /** Sets this log's share of the node's memory; see {@link LogMemoryPolicy#share}. */
     public List<Effect> share(long bytes, boolean strict, long now) {
         state.memoryPolicy().share(bytes, strict);

@@ -27,7 +27,8 @@ public record Intervention(Kind kind, String target) {
             Kind.DISCARD_TIMER,
             Kind.RETRY_EFFECT,
             Kind.DISCARD_EFFECT,
-            Kind.PROJECTION);
+            Kind.PROJECTION,
+            Kind.PURGE);
 
     /** What an operator can do. */
     public enum Kind {
@@ -42,11 +43,13 @@ public record Intervention(Kind kind, String target) {
         /** Removes an effect. */
         DISCARD_EFFECT,
         /** Changes the record of a projection. The target describes the change. */
-        PROJECTION
+        PROJECTION,
+        /** Deletes expired keys and old replies, and gives the members of a purge an index to pass. */
+        PURGE
     }
 
     public int featureLevel() {
-        return kind == Kind.PROJECTION ? FeatureLevel.CHECKED_REPLAY : FeatureLevel.PENDING_WORK;
+        return kind == Kind.PROJECTION || kind == Kind.PURGE ? FeatureLevel.CHECKED_REPLAY : FeatureLevel.PENDING_WORK;
     }
 
     /** {@return the form that is sent and logged} */

@@ -38,6 +38,32 @@ public sealed interface MachineRpc extends Rpc {
     record KeySpace(long bytes) implements MachineRpc {}
 
     /**
+     * Asks a member's Machine to take the next step of a purge, and is repeated until that ends. It is sent only after
+     * an entry of the purge is committed, which needs {@link FeatureLevel#CHECKED_REPLAY}.
+     *
+     * @param journal false to delete the replica's old data, and afterwards true to rewrite the node's journal
+     * @param index the data that was deleted up to here must go
+     * @param floor all members have applied this index, so none needs the log before it
+     */
+    record PurgeWanted(UUID purge, boolean journal, long index, long floor) implements MachineRpc {}
+
+    /**
+     * Answers a {@link PurgeWanted}.
+     *
+     * @param activity what the member is doing, or why it has failed; empty once it is done
+     * @param members the voters and learners at its applied index
+     */
+    record PurgeReport(
+            UUID purge,
+            boolean journal,
+            String activity,
+            boolean failed,
+            long applied,
+            List<Peer> members,
+            Holders holders)
+            implements MachineRpc {}
+
+    /**
      * Asks a member for the hash of its whole state at an index. Sent to the member's Gateway, and repeated until the
      * comparison ends. Only a node that has answered {@link #probe} with a {@link HashReport} can read it.
      *

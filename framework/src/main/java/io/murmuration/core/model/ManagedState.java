@@ -23,7 +23,8 @@ public record ManagedState(
         List<Key> keys,
         @Nullable RowCounters rows) {
     private static final int NAME_LENGTH_MAX = 256;
-    private static final String HASHED = "sha256:";
+    /** What a name begins with if it is a hash. */
+    public static final String HASHED = "sha256:";
 
     /** The state of a group that uses none of it. */
     public static final ManagedState EMPTY = new ManagedState(0, List.of(), List.of(), Retention.INITIAL, List.of());

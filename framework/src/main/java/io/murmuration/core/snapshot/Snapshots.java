@@ -436,6 +436,15 @@ public final class Snapshots {
         return newest;
     }
 
+    public boolean isTaking() {
+        return taking;
+    }
+
+    /** Whether the log is based on a snapshot from this index on, so that no earlier one is needed or will be saved. */
+    public boolean isCovered(long index) {
+        return covered >= index && holds(index);
+    }
+
     /** Offers a snapshot that reaches the index, or takes one for the requester's next retry. */
     private void wanted(Peer from, long index, long now) {
         Held held = newest;

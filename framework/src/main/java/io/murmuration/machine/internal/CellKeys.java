@@ -120,6 +120,11 @@ public final class CellKeys {
         return Space.GARBAGE.key();
     }
 
+    /** The first key after those cells. */
+    public static byte[] endOfGarbage() {
+        return endOf(firstGarbage());
+    }
+
     /** Negative if a cell names deleted rows before this one, 0 if they include it, and otherwise positive. */
     public static int compareGarbage(byte[] cell, byte[] row) {
         return Space.GARBAGE.includes(cell) && Space.ROW.includes(row)

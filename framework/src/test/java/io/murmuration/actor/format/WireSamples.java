@@ -18,6 +18,7 @@ import io.murmuration.core.model.Epoch;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.Holders;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Lineage;
@@ -204,6 +205,11 @@ public final class WireSamples {
         bodies.put("CannotRead", new MachineRpc.CannotRead(List.of("ann", "bob")));
         bodies.put("OutcomeHash", new MachineRpc.OutcomeHash(4096, 0x7172_7374_7576_7778L, 0x8123_4567_89AB_CDEFL));
         bodies.put("HashWanted", new MachineRpc.HashWanted(GROUP, 3, 4096, true, 3000));
+        bodies.put("PurgeWanted", new MachineRpc.PurgeWanted(GROUP, true, 4096, 4000));
+        bodies.put(
+                "PurgeReport",
+                new MachineRpc.PurgeReport(
+                        GROUP, false, "It waits.", true, 4097, List.of(N3), new Holders(1, 2, 3, 4, 5, 6, 7, true)));
         bodies.put("Query that probes for HashWanted", MachineRpc.HashWanted.probe(GROUP));
         for (MachineRpc.HashReport.Stage stage : MachineRpc.HashReport.Stage.values()) {
             bodies.put(

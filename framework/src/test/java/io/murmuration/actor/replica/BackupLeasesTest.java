@@ -25,7 +25,7 @@ final class BackupLeasesTest {
 
     @Test
     void aBackupIsReleasedAfterFiveMinutes() {
-        leases.add(() -> released.add(1));
+        leases.add(1, () -> released.add(1));
 
         time.timePasses(Duration.ofSeconds(299));
         assertThat(released).isEmpty();
@@ -35,7 +35,7 @@ final class BackupLeasesTest {
 
     @Test
     void aFifthBackupReleasesTheOldest() {
-        IntStream.rangeClosed(1, 6).forEach(number -> leases.add(() -> released.add(number)));
+        IntStream.rangeClosed(1, 6).forEach(number -> leases.add(1, () -> released.add(number)));
 
         assertThat(released).containsExactly(1, 2);
     }

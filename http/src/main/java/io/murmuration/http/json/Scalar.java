@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.murmuration.codec.json.BadValue;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.util.function.Consumer;
@@ -28,6 +29,8 @@ record Scalar(
         Object value;
         try {
             value = parser.apply(json);
+        } catch (BadValue invalid) {
+            throw new InvalidInput(String.valueOf(invalid.getMessage()));
         } catch (DateTimeException invalid) {
             if (invalid.getCause() instanceof DateTimeException cause) {
                 throw new InvalidInput("is not a valid date or time: "

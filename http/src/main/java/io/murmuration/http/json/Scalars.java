@@ -3,6 +3,7 @@ package io.murmuration.http.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.codec.json.TimeInput;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;

@@ -270,6 +270,19 @@ public final class ServiceNode {
         return group.contacts(shard);
     }
 
+    /** {@return the nodes that may hold replicas, from the last map} */
+    public Collection<String> hosts() {
+        return group.copy().nodes().values().stream()
+                .filter(each -> each.profile().host())
+                .map(NodeEntry::name)
+                .toList();
+    }
+
+    /** Waits until no running node holds a replica that is moving, or has moved, away from it. */
+    public CompletionStage<?> awaitErased(Duration timeout) {
+        return SurplusWait.start(group, scheduler, timeout);
+    }
+
     /** {@return a stage that completes when the definition is confirmed and all shards exist} */
     public CompletionStage<Void> ready() {
         return ready.whenCompleteAsync((done, failed) -> {}, scheduler); // A callback must not block the agent.

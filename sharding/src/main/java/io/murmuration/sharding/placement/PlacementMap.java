@@ -1,5 +1,7 @@
 package io.murmuration.sharding.placement;
 
+import java.time.Duration;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -15,6 +17,14 @@ public record PlacementMap(Header header, TreePMap<String, NodeEntry> nodes, Tre
 
     /** The map before the first command. */
     public static final PlacementMap EMPTY = new PlacementMap(Header.EMPTY, TreePMap.empty(), TreePMap.empty());
+
+    /** {@return the map of a service whose shards all exist, on nodes that it has yet to learn} */
+    public static PlacementMap ofExisting(ServiceIdentity identity, UUID lineage) {
+        return new PlacementMap(
+                new Header(lineage, 1, 1, 1, identity, Rules.NONE, identity.shards(), false, null, Duration.ZERO, 0, 0),
+                TreePMap.empty(),
+                TreePMap.empty());
+    }
 
     /** {@return a shard's entry, which is empty if nothing is known about it} */
     public ShardEntry shard(int number) {

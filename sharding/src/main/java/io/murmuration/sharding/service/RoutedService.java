@@ -6,6 +6,9 @@ import io.murmuration.GroupClient;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Versioned;
+import io.murmuration.data.DataAccess;
+import io.murmuration.data.EntityQuery;
+import io.murmuration.data.Purge;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
@@ -30,6 +33,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,7 +46,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /** A sharded service on one node. It sends each request to the {@link GroupSlot} of its key's shard. Thread-safe. */
-public final class RoutedService implements ShardedService, FeedAccess {
+public final class RoutedService implements ShardedService, FeedAccess, DataAccess {
     private final ShardedGroup<?> definition;
     private final Duration askTimeout;
     private final GroupHost groupHost;
@@ -80,7 +84,7 @@ public final class RoutedService implements ShardedService, FeedAccess {
                 context.scheduler());
         this.node = new ServiceNode(context, definition, host, slots::get);
         this.admin = new ServiceAdmin(
-                node, new DeliveryPause(definition.shards(), clients, context.scheduler()::millis), slots);
+                node, new DeliveryPause(definition.shards(), clients, context.scheduler()::millis), slots, this);
     }
 
     /** Starts the service on a real node. A host also runs replicas. */
@@ -355,6 +359,37 @@ public final class RoutedService implements ShardedService, FeedAccess {
     @Override
     public boolean isStopped() {
         return closed || context.terminated().isDone();
+    }
+
+    @Override
+    public int shardOf(String key) {
+        return definition.shardOf(key);
+    }
+
+    @Override
+    public Collection<String> hosts() {
+        return node.hosts();
+    }
+
+    @Override
+    public CompletionStage<?> awaitErased(Duration timeout) {
+        return node.awaitErased(timeout);
+    }
+
+    @Override
+    public long nanos() {
+        return context.scheduler().nanos();
+    }
+
+    @Override
+    public CompletionStage<Purge.Phase> purge(
+            int shard, @Nullable UUID scrub, Duration timeout, Consumer<String> progress) {
+        return slots.get(shard).await(timeout, (client, left) -> ((DataAccess) client).purge(0, scrub, left, progress));
+    }
+
+    @Override
+    public CompletionStage<byte[]> inspect(int shard, EntityQuery query, Duration timeout) {
+        return slots.get(shard).call(timeout, (client, left) -> ((DataAccess) client).inspect(0, query, left));
     }
 
     private static void requireValid(@Nullable Object request, @Nullable Duration timeout) {

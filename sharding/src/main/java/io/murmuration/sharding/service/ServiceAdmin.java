@@ -1,6 +1,9 @@
 package io.murmuration.sharding.service;
 
 import io.murmuration.GroupAdmin;
+import io.murmuration.PurgeResult;
+import io.murmuration.data.DataAccess;
+import io.murmuration.data.Purge;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardAdmin;
@@ -14,7 +17,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /** Combines the placement's admin requests with the pause of deliveries. */
-record ServiceAdmin(ServiceNode node, DeliveryPause pause, List<GroupSlot> slots) implements ShardAdmin {
+record ServiceAdmin(ServiceNode node, DeliveryPause pause, List<GroupSlot> slots, DataAccess data)
+        implements ShardAdmin {
     @Override
     public GroupAdmin shard(int shard) {
         return new SlotAdmin(slots.get(shard));
@@ -53,5 +57,10 @@ record ServiceAdmin(ServiceNode node, DeliveryPause pause, List<GroupSlot> slots
     @Override
     public CompletionStage<Optional<String>> resumeDeliveries(UUID id, Duration timeout) {
         return pause.resume(id, timeout);
+    }
+
+    @Override
+    public CompletionStage<PurgeResult> purge(Duration timeout) {
+        return Purge.start(data, timeout, progress -> {});
     }
 }

@@ -4,6 +4,7 @@ import io.murmuration.DeclinedException;
 import io.murmuration.GroupAdmin;
 import io.murmuration.MembersView;
 import io.murmuration.Membership;
+import io.murmuration.PurgeResult;
 import io.murmuration.sharding.routing.GroupSlot;
 import java.time.Duration;
 import java.util.Collection;
@@ -41,5 +42,10 @@ record SlotAdmin(GroupSlot slot) implements GroupAdmin, Membership {
     public CompletionStage<MembersView> set(Collection<String> nodes, Duration timeout) {
         return CompletableFuture.failedFuture(new DeclinedException("The service places its own replicas. Start it on"
                 + " a node to add that one, or drain a node to remove it."));
+    }
+
+    @Override
+    public CompletionStage<PurgeResult> purge(Duration timeout) {
+        return slot.await(timeout, (client, left) -> ((GroupAdmin) client).purge(left));
     }
 }

@@ -184,5 +184,12 @@ public enum Fault {
      *
      * @since 0.4.0
      */
-    PLANNED_WORK
+    PLANNED_WORK,
+    /**
+     * Not a fault, and only in runs that name it: an operator purges a group that is not sharded. After each success,
+     * no member's disk may have a log entry, a snapshot or a replaced row from before.
+     *
+     * @since 0.4.0
+     */
+    PURGE
 }

@@ -89,7 +89,7 @@ final class Simulate implements Callable<Integer> {
             split = ",",
             paramLabel = "FAULT",
             description = "Faults to allow (default: all): ${COMPLETION-CANDIDATES}.")
-    private Set<Fault> faults = EnumSet.allOf(Fault.class);
+    private Set<Fault> faults = EnumSet.complementOf(EnumSet.of(Fault.PURGE));
 
     @Option(names = "--sync-delay", paramLabel = "MS", description = "Milliseconds added to every fsync (default: 0).")
     private int syncDelayMillis;

@@ -13,7 +13,6 @@ final class EntityMutants {
     private static final String DRY_RUNS = "core/apply/leader/DryRuns.java";
     private static final String STATE = "core/apply/AppliedState.java";
     private static final String KEPT = "core/apply/KeptFold.java";
-    private static final String FOLD = "machine/EntityFold.java";
     private static final String SENT = "core/apply/SentCommands.java";
     private static final String MERGE = "sharding/page/PageMerge.java";
     private static final String TEST = "io.murmuration.testkit.sim.node.TableOnDiskTest#";
@@ -70,7 +69,7 @@ final class EntityMutants {
                                 "if (node.index() > written) { each",
                                 "if (node.index() > written && node.value().length > 0) { each")
                         .withEntities("LOSS")
-                        .caughtBy("SAME_STATE", "TRUE_READ")
+                        .caughtBy("MANAGED_STATE", "SAME_STATE", "TRUE_READ")
                         .from(5),
                 Mutant.of("stored row hides its change", SOURCE, "a page shows an outdated entity")
                         .patch(
@@ -242,11 +241,14 @@ final class EntityMutants {
     static List<Mutant> folds() {
         return List.of(
                 Mutant.of("timers not scoped", SOURCE, "an entity replaces another's timer")
-                        .patch(FOLD, "key.replace(\"%\", \"%25\").replace(\"/\", \"%2F\") + \"/\";", "\"\";")
+                        .patch(
+                                "machine/internal/TimerKey.java",
+                                "entity.replace(\"%\", \"%25\").replace(\"/\", \"%2F\") + \"/\";",
+                                "\"\";")
                         .withEntities("LOSS")
                         .caughtBy("TIMER_ONCE"),
                 Mutant.of("slash in a key not escaped", SOURCE, "two entities can share a timer")
-                        .patch(FOLD, ".replace(\"/\", \"%2F\")", "")
+                        .patch("machine/internal/TimerKey.java", ".replace(\"/\", \"%2F\")", "")
                         .withEntities("LOSS")
                         .caughtBy("TIMER_ONCE"),
                 Mutant.of("size unchecked between shards", SOURCE, "an acknowledged credit never arrives")

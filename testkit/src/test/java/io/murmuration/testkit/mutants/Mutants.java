@@ -80,6 +80,7 @@ final class Mutants {
         all.addAll(EntityMutants.writing());
         all.addAll(IndexMutants.all());
         all.addAll(FeedMutants.all());
+        all.addAll(PurgeMutants.all());
         all.addAll(EntityMutants.recovery());
         all.addAll(EntityMutants.transfers());
         all.addAll(EntityMutants.resources());

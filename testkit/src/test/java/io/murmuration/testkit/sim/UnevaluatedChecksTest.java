@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class UnevaluatedChecksTest {
     record Buy(String item, boolean mails) implements Command<Void> {}
@@ -80,6 +81,7 @@ class UnevaluatedChecksTest {
 
     @Test
     @Tag("slow")
+    @Timeout(600) // It searches up to 100 seeds of a service first.
     void theCommandFailsARangeThatSkipsAtEnd() {
         long seed = LongStream.rangeClosed(1, 100)
                 .filter(each -> !BuiltInMachine.SHARDS

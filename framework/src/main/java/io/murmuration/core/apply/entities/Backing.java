@@ -2,6 +2,7 @@ package io.murmuration.core.apply.entities;
 
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ public interface Backing {
 
     /** Writes the changes of a table that is based on these rows, on one thread at a time. That is not durable. */
     void write(RowTable changed);
+
+    /** Rewrites the files without deleted and overwritten rows. The result tells whether the old files are gone. */
+    BooleanSupplier compact();
 
     /** Whether the rows were imported from another form of snapshot, so that a restart would import them again. */
     boolean isImported();

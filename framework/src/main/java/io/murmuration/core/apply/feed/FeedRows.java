@@ -93,7 +93,7 @@ public final class FeedRows {
         loaded = true;
     }
 
-    private static byte[] headOf(FeedOffset offset, long position) {
+    static byte[] headOf(FeedOffset offset, long position) {
         return new RowOutput()
                 .number(offset.count())
                 .number(offset.history())

@@ -30,6 +30,9 @@ public record ProjectionRecord(
     private static final int FAILURE_CHARS_MAX = 600;
     private static final int FIELDS = 10;
 
+    /** No instance has this name. */
+    private static final String RETIRED = "resharded/";
+
     /** When a projection can be rebuilt. */
     public enum Rebuilds {
         NEVER,
@@ -48,6 +51,26 @@ public record ProjectionRecord(
     /** A projection that has never run. */
     public static ProjectionRecord absent(String name) {
         return new ProjectionRecord(name, 0, 0, "", 0, 0, 0, 0, Rebuilds.NEVER, "");
+    }
+
+    /** A projection whose target has the data and positions of other shards. No node runs it. */
+    static ProjectionRecord retired(String name) {
+        return new ProjectionRecord(
+                name,
+                1,
+                0,
+                RETIRED,
+                0,
+                0,
+                1,
+                -1,
+                Rebuilds.NEVER,
+                "The number of shards has changed, so it would count data twice. Start it under a new"
+                        + " name, and forget this one.");
+    }
+
+    public boolean isRetired() {
+        return owner.equals(RETIRED);
     }
 
     static ProjectionRecord parse(String text) {

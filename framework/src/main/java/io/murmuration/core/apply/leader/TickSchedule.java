@@ -36,8 +36,9 @@ public final class TickSchedule {
         ManagedState.Timer first = state.managed().timers.first();
         int outstanding = (int) (requested - state.ticks());
         FeedRows feed = state.feed();
-        boolean ages =
-                (state.holdsTimers() && state.managed().effects.count() > 0) || (feed != null && feed.count() > 0);
+        boolean ages = (state.holdsTimers() && state.managed().effects.count() > 0)
+                || (feed != null && feed.count() > 0)
+                || state.expiry().needsTime();
         if ((first == null && !ages) || outstanding > OUTSTANDING_MAX / 2) {
             return 0;
         }

@@ -8,6 +8,7 @@ import io.murmuration.core.model.RowCounters;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.MachineOptions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps effects as rows, in the order in which they were emitted. */
@@ -215,5 +217,20 @@ public final class RowEffects extends EffectBacklog {
             });
         }
         return count[0];
+    }
+
+    /**
+     * Visits the effects that an entity has emitted. Returns whether it has stopped early, as it does after many
+     * others.
+     */
+    public boolean scanOwnedBy(byte[] entity, int othersMax, Predicate<Effect> continues) {
+        int[] left = {othersMax};
+        return rows.scan(
+                        RowKind.EFFECT.key(),
+                        beforeOldest,
+                        row -> Arrays.equals(RowFormat.owner(row.value()), entity)
+                                ? continues.test(RowFormat.effect(row.value()))
+                                : left[0]-- > 0)
+                != null;
     }
 }

@@ -9,7 +9,9 @@ import io.murmuration.core.model.ManagedState.Hold;
 import io.murmuration.core.model.ManagedState.Parked;
 import io.murmuration.core.model.ManagedState.SetAside;
 import io.murmuration.core.model.ManagedState.Timer;
+import io.murmuration.core.model.RowCounters;
 import io.murmuration.core.model.table.Row;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,23 @@ public final class RowFormat {
             return effect(row.value());
         }
         return RowKind.KEY.includes(row) ? key(row.value()) : null;
+    }
+
+    /**
+     * Like {@link #contentOf}, but null for a key that was dropped, and without the hold of a timer that was retried.
+     */
+    public static @Nullable Record liveContentOf(Row row, RowCounters counters) {
+        Record content = contentOf(row);
+        List<RowCounters.TimerList> lists = counters.timers().lists();
+        if (content instanceof Timer timer
+                && timer.hold() instanceof SetAside
+                && RowKind.numberIn(row.key(), 3) != lists.get(lists.size() - 1).id()) {
+            return new Timer(timer.key(), timer.dueMillis(), timer.sequence(), timer.command());
+        }
+        boolean dropped = content instanceof ManagedState.Key key
+                && (RowKind.numberIn(row.key(), 1) < counters.keys().retainedFrom()
+                        || key.elapsedMillis() < counters.keys().retainedSinceMillis());
+        return dropped ? null : content;
     }
 
     /** Whether a row without content has the same value on all replicas. The sizes of effects can differ. */
@@ -69,7 +88,7 @@ public final class RowFormat {
         };
     }
 
-    static byte[] ofEffect(byte[] owner, Effect effect) {
+    public static byte[] ofEffect(byte[] owner, Effect effect) {
         return new RowOutput()
                 .bytes(owner)
                 .text(effect.key())
@@ -82,14 +101,14 @@ public final class RowFormat {
                 .finish();
     }
 
-    static Effect effect(byte[] value) {
+    public static Effect effect(byte[] value) {
         RowInput in = afterOwner(value);
         return new Effect(
                 in.text(), new UUID(in.number(), in.number()), in.number(), in.number(), in.encoded(), in.number());
     }
 
     /** {@code superseded} says that the key has been dropped and used again, so that its name leads to a later row. */
-    static byte[] ofKey(byte[] owner, ManagedState.Key key, boolean superseded) {
+    public static byte[] ofKey(byte[] owner, ManagedState.Key key, boolean superseded) {
         RowOutput out = new RowOutput()
                 .bytes(owner)
                 .text(key.key())
@@ -102,7 +121,7 @@ public final class RowFormat {
                 .finish();
     }
 
-    static ManagedState.Key key(byte[] value) {
+    public static ManagedState.Key key(byte[] value) {
         RowInput in = afterOwner(value);
         return new ManagedState.Key(in.text(), in.number(), in.number(), in.number(), reply(in), in.number());
     }
@@ -111,7 +130,8 @@ public final class RowFormat {
         return value[value.length - 1] != 0;
     }
 
-    static byte[] owner(byte[] value) {
+    /** The key of the entity whose fold has written an effect or idempotency key; empty if that is unknown. */
+    public static byte[] owner(byte[] value) {
         return new RowInput(value).bytes();
     }
 

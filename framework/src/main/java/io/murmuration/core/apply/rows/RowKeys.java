@@ -183,6 +183,11 @@ public final class RowKeys implements IdempotencyKeys {
         return row == null ? null : RowFormat.key(row.value());
     }
 
+    /** Unlike {@link #oldest}, this may be a key that was dropped for room. */
+    public ManagedState.@Nullable Key oldestStored() {
+        return count == 0 ? null : RowFormat.key(rowAt(first).value());
+    }
+
     @Override
     public int count() {
         return count;

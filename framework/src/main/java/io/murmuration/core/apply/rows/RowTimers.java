@@ -2,6 +2,7 @@ package io.murmuration.core.apply.rows;
 
 import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.ManagedState.Hold;
 import io.murmuration.core.model.ManagedState.Parked;
 import io.murmuration.core.model.ManagedState.SetAside;
@@ -11,6 +12,7 @@ import io.murmuration.core.model.table.Row;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,5 +236,27 @@ public final class RowTimers implements Timers {
             items.add(new RowPage.Item<>(timerOf(row), RowKind.numberIn(row.key(), 1), 0));
         }
         return new RowPage<>(count(), items, items.size() < keys.size());
+    }
+
+    /**
+     * Visits the timers whose keys have a prefix. Returns whether it has stopped early, as it does after many others.
+     */
+    public boolean scanPrefix(String prefix, int othersMax, Predicate<Timer> continues) {
+        int[] left = {othersMax};
+        Predicate<Row> visit = byId -> {
+            Timer timer = timerOf(rows.get(byId.value()));
+            return timer.key().startsWith(prefix) ? continues.test(timer) : left[0]-- > 0;
+        };
+        // The id of a long key is a hash, which does not show its prefix.
+        for (String start : prefix.startsWith(ManagedState.HASHED)
+                ? List.of(ManagedState.HASHED)
+                : List.of(prefix, ManagedState.HASHED)) {
+            byte[] from = RowKind.TIMER_BY_ID.named(start);
+            Row exact = rows.get(from);
+            if ((!exact.isDeleted() && !visit.test(exact)) || rows.scan(from, from, visit) != null) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -99,11 +99,14 @@ public abstract class EffectBacklog {
 
     /** Adds an effect to the totals, or with -1 subtracts it. Returns the change in bytes. */
     protected long account(ManagedState.Effect effect, int sign) {
-        long size =
-                (long) sign * (OVERHEAD + effect.key().length() + effect.value().size());
+        long size = sign * bytesOf(effect);
         count += sign;
         bytes += size;
         return size;
+    }
+
+    public static long bytesOf(ManagedState.Effect effect) {
+        return (long) OVERHEAD + effect.key().length() + effect.value().size();
     }
 
     /** How many more effects the backlog admits, if they are small. */

@@ -33,6 +33,20 @@ public interface IdempotencyKeys {
                 key.key(), key.fingerprint(), key.index(), key.elapsedMillis(), placeholder, key.contents());
     }
 
+    /**
+     * The name of an earlier use of a key, counted from 1. A shard has one if it has merged shards that used the same
+     * key. No caller's key has an unpaired surrogate. This is stored.
+     */
+    static String earlierUse(String key, int number) {
+        return key + Character.MIN_SURROGATE + "#" + number;
+    }
+
+    /** Reverses {@link #earlierUse}, and leaves any other key as it is. */
+    static String keyOfUse(String name) {
+        int end = name.indexOf(Character.MIN_SURROGATE + "#");
+        return end < 0 ? name : name.substring(0, end);
+    }
+
     /** Drops the keys that have expired at this elapsed time. */
     void at(long elapsedMillis);
 

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.tables;
 
+import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +92,28 @@ public final class ReplyCache {
         }
         evicted = true;
         return freed;
+    }
+
+    /** Replaces all replies that may quote data. Returns the size that this has freed, which may be negative. */
+    public long eraseReplies() {
+        long before = size();
+        for (int place = 0; place < count; place++) {
+            Outcome whole = at(place);
+            if (hasData(whole)) {
+                ring[slot(place)] =
+                        new Outcome(whole.sequence(), whole.index(), ReplyLimits.placeholder(whole.reply()));
+            }
+        }
+        return before - size();
+    }
+
+    public long repliesWithData() {
+        return all().stream().filter(ReplyCache::hasData).count();
+    }
+
+    private static boolean hasData(Outcome outcome) {
+        return !outcome.reply().equals(ClientRpc.Reply.Replied.VOID)
+                && !outcome.reply().equals(ReplyLimits.placeholder(outcome.reply()));
     }
 
     public int count() {

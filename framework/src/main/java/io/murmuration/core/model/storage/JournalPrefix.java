@@ -35,6 +35,9 @@ public final class JournalPrefix {
     /** The latest record of the lineage, which no base repeats. */
     private long lineage = Long.MAX_VALUE;
 
+    private long marked;
+    private long obsolete;
+
     private record Batch(long sequence, long lastSequence, long first, long last, long bytes) {}
 
     /**
@@ -58,6 +61,23 @@ public final class JournalPrefix {
      * @return the sequence number up to which records may be deleted once this record is durable; 0 for none
      */
     public long next(long sequence, StoreRecord record) {
+        long deletable = track(sequence, record);
+        obsolete = Math.max(obsolete, deletable);
+        return deletable;
+    }
+
+    /** The highest result of {@link #next}. */
+    public long obsolete() {
+        return obsolete;
+    }
+
+    /** Keeps the last record apart from later ones, and returns the index from which a base makes it obsolete. */
+    public long mark(long sequence) {
+        marked = sequence;
+        return Math.max(0, end);
+    }
+
+    private long track(long sequence, StoreRecord record) {
         if (record instanceof EntriesAppended appended) {
             cut(appended.first().index() - 1);
             end = appended.last().index();
@@ -106,7 +126,9 @@ public final class JournalPrefix {
 
     private void mergeOld() {
         int at = batches.size() - EXACT_BATCHES;
-        if (at > 0 && batches.get(at - 1).bytes() + batches.get(at).bytes() <= MERGED_BYTES) {
+        if (at > 0
+                && batches.get(at - 1).bytes() + batches.get(at).bytes() <= MERGED_BYTES
+                && (batches.get(at - 1).sequence() > marked || batches.get(at).sequence() <= marked)) {
             Batch older = batches.get(at - 1);
             Batch newer = batches.remove(at);
             batches.set(

@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
 final class InterventionModel {
     private final Map<Long, Long> lowest = new HashMap<>();
     private final Set<List<Long>> applied = new HashSet<>();
+    private boolean purged;
 
     /** Takes every logged command, and returns whether it is neither a duplicate nor given up by its caller. */
     boolean admits(Payload.Proposed proposed) {
+        Intervention intervention = Intervention.of(proposed.command());
+        purged |= intervention != null && intervention.kind() == Kind.PURGE;
         return lowest.merge(proposed.session(), proposed.lowest(), Math::max) <= proposed.sequence()
-                && Intervention.of(proposed.command()) != null
+                && intervention != null
                 && applied.add(List.of(proposed.session(), proposed.sequence()));
     }
 
@@ -51,5 +54,10 @@ final class InterventionModel {
             model.complete(discarded);
         }
         return discarded;
+    }
+
+    /** After a purge, the leader keeps log time running for the keys and replies that remain. */
+    boolean hasPurged() {
+        return purged;
     }
 }

@@ -294,7 +294,7 @@ final class ManagedLog {
     private @Nullable Timer due(Entry entry, Payload payload) {
         leaderEntries++;
         require(
-                mayTick || group.hasFeed(),
+                mayTick || group.hasFeed() || interventions.hasPurged(),
                 Invariant.IDLE_LOG,
                 () -> entry.id() + " is a tick in a term without timers or effects.");
         Timer timer = model.nextTimer(payload instanceof Payload.Resume resume ? resume.queue() : null);

@@ -169,10 +169,13 @@ public final class FaultProfile {
             SimRandom zones = SimRandom.named(seed, "zones");
             Arrays.setAll(distances, pair -> zones.nextLong(timeout / 24));
         }
-        if (!faults.isEmpty() || allowed.size() < Fault.values().length) {
+        if (!faults.isEmpty() || !allowed.containsAll(EnumSet.complementOf(EnumSet.of(Fault.PURGE)))) {
             drawIncident(oneGroup, SimRandom.named(seed, "kind of incident"));
         }
         draw(Fault.VERIFY, LATER);
+        if (allowed.contains(Fault.PURGE)) {
+            faults.add(Fault.PURGE);
+        }
         if (group.hasTable()) {
             draw(Fault.DAMAGED_TABLE, 0.5);
         }

@@ -17,6 +17,7 @@ public enum Invariant {
     STATE_IS_A_VALUE("A state is never modified after a fold has received or returned it."),
     SAME_STATE("Replicas that applied the same entries have the same state and gave the same replies (§2)."),
     SAME_HASH("A comparison of states reports the same hash for all members at one index."),
+    PURGED("After a purge, no member's disk has data that was deleted or replaced before it."),
     ENTRIES_BY_LEADER("Only the leader of a term creates entries of that term (§5.2)."),
     FENCE("After voting in a term, a node acknowledges nothing from a lower term (fence rules F2 and F3)."),
     BALLOT_FIRST("A term or vote is durable before it is sent (figure 2, fence rule F1)."),

@@ -3,11 +3,13 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.snapshot.Effect;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,14 @@ public sealed interface Message {
         @Override
         public String toString() {
             return "Verify[]";
+        }
+    }
+
+    /** Starts the first phase of a purge. {@code done} gets its members, or its failure. */
+    record StartPurge(long timeoutNanos, BiConsumer<List<Peer>, @Nullable Throwable> done) implements Message {
+        @Override
+        public String toString() {
+            return "StartPurge[]";
         }
     }
 

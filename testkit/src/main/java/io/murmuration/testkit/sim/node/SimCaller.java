@@ -13,6 +13,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.data.Purge;
 import io.murmuration.machine.Command;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -100,6 +101,15 @@ final class SimCaller implements Executor {
         var unused = compared.thenApply(
                         found -> new HashCollector.Result(found.index(), found.hashes(), found.unanswered()))
                 .thenAccept(result -> execute(() -> verify.done().accept(result)));
+    }
+
+    void purge(Message.StartPurge purge) {
+        submitter
+                .<Purge.Phase>call(
+                        Duration.ofNanos(purge.timeoutNanos()),
+                        at -> new GatewayMessage.Purge(null, at.askedAt(), at.deadline(), at.outcome(), progress -> {}))
+                .whenComplete((phase, failure) ->
+                        execute(() -> purge.done().accept(failure == null ? phase.members() : List.of(), failure)));
     }
 
     void beforeAnswer(Effect.Answer answer) {

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.PurgeStep;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.core.model.Blocks;
@@ -348,5 +349,9 @@ public final class SimDisk {
         deleted = copy.deleted();
         saved = copy.saved();
         synced = count();
+    }
+
+    PurgeStep.@Nullable Ended resultOf(PurgeStep step) {
+        return step.resultIn(prefix, count(), deleted);
     }
 }

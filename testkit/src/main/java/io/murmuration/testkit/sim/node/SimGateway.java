@@ -153,6 +153,8 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
             node.host().memoryChecker().admitted(node, held);
         } else if (message instanceof Message.Verify verify) {
             Objects.requireNonNull(caller).verify(verify);
+        } else if (message instanceof Message.StartPurge purge) {
+            Objects.requireNonNull(caller).purge(purge);
         } else if (message instanceof Message.ReplicaUp up) {
             if (!stopped) {
                 driver.replicaUp(up.group(), activity);

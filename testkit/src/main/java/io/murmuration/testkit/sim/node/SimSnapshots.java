@@ -120,4 +120,13 @@ class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
     void stop() {
         driver.stop();
     }
+
+    @Override
+    public boolean purgeBelow(long index) {
+        boolean gone = node.disk().snapshots().headMap(index).isEmpty();
+        if (!gone) {
+            deleteBelow(new Effect.DeleteBelow(index));
+        }
+        return gone;
+    }
 }

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.PurgeStep;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.core.model.Entry;
@@ -26,8 +27,19 @@ final class SimStore {
     void receive(Object message) {
         if (message instanceof StoreMessage.Read read) {
             read(read);
+        } else if (message instanceof PurgeStep step) {
+            purge(step);
         } else {
             write((StoreMessage.Write) message);
+        }
+    }
+
+    /** A simulated journal keeps no deleted records, so it has nothing to rewrite. */
+    private void purge(PurgeStep step) {
+        disk.deleteObsolete();
+        PurgeStep.Ended result = disk.resultOf(step);
+        if (result != null) {
+            node.post(ActorKind.STORE, ActorKind.MACHINE, result);
         }
     }
 

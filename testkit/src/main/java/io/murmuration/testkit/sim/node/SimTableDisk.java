@@ -40,6 +40,9 @@ public final class SimTableDisk {
     private boolean inspecting;
     private boolean full;
 
+    /** How many purges have begun. */
+    public long purges;
+
     /** How stored rows are corrupt. */
     enum Flaw {
         NONE,
@@ -51,13 +54,18 @@ public final class SimTableDisk {
     }
 
     /** A checkpoint has rows, and a restored file has bytes. */
-    record Source(KeyTree<byte[]> rows, Blocks bytes, Flaw flaw) {
+    record Source(KeyTree<byte[]> rows, Blocks bytes, Flaw flaw, long replaced) {
+        /** {@code replaced} is the number of purges that had begun when its oldest dead row was replaced. */
+        Source(KeyTree<byte[]> rows, Blocks bytes, Flaw flaw) {
+            this(rows, bytes, flaw, Long.MAX_VALUE);
+        }
+
         static Source ofRows(KeyTree<byte[]> rows, Flaw flaw) {
             return new Source(rows, Blocks.of(new byte[0]), flaw);
         }
 
         Source with(Flaw other) {
-            return new Source(rows, bytes, other);
+            return new Source(rows, bytes, other, replaced);
         }
 
         /** The log index that a checkpoint stores in a row, or 0. */
@@ -90,9 +98,9 @@ public final class SimTableDisk {
         }
     }
 
-    String addCheckpoint(KeyTree<byte[]> rows, Flaw flaw) {
+    String addCheckpoint(KeyTree<byte[]> rows, Flaw flaw, long replaced) {
         String name = ++created + ".checkpoint";
-        sources.put(name, Source.ofRows(rows, flaw));
+        sources.put(name, new Source(rows, Blocks.of(new byte[0]), flaw, replaced));
         return name;
     }
 
@@ -285,5 +293,13 @@ public final class SimTableDisk {
             }
         }
         return null;
+    }
+
+    /** Whether it has rows from before an index, or rows that were replaced before a purge began. */
+    public boolean hasRowsBefore(long index, long purge) {
+        return (current != null && current.hasReplacedRows(purge))
+                || sources.values().stream()
+                        .anyMatch(source ->
+                                source.flaw() == Flaw.NONE && (source.index() < index || source.replaced() < purge));
     }
 }

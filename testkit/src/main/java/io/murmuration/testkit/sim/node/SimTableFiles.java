@@ -9,10 +9,12 @@ import io.murmuration.testkit.sim.node.SimTableDisk.Flaw;
 import io.murmuration.testkit.sim.node.SimTableDisk.Source;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +60,9 @@ final class SimTableFiles implements TableFiles {
         requireOpen();
         Source source = disk.source(checkpoint);
         disk.requireRoom();
-        return new SimTable(source.rows(), source.flaw(), writable);
+        SimTable copy = new SimTable(source.rows(), source.flaw(), writable);
+        copy.replaced = source.replaced();
+        return copy;
     }
 
     @Override
@@ -87,6 +91,10 @@ final class SimTableFiles implements TableFiles {
     }
 
     // ---- for faults and checks
+
+    boolean hasReplacedRows(long before) {
+        return tables.stream().anyMatch(table -> table.replaced < before);
+    }
 
     void damage(Flaw flaw) {
         tables.forEach(table -> table.flaw = flaw);
@@ -117,6 +125,10 @@ final class SimTableFiles implements TableFiles {
         private final boolean writable;
         private final List<SimCursor> cursors = new ArrayList<>();
         private KeyTree<byte[]> rows;
+
+        /** See {@link Source#replaced}. */
+        private long replaced = Long.MAX_VALUE;
+
         private Flaw flaw;
 
         SimTable(KeyTree<byte[]> rows, Flaw flaw, boolean writable) {
@@ -165,6 +177,9 @@ final class SimTableFiles implements TableFiles {
                 if (at == batch.size() / 2) {
                     duringWrite.run();
                 }
+                if (row.key().length > 1 && rows.find(row.key()) != null) {
+                    replaced = Math.min(replaced, disk.purges);
+                }
                 rows = row.isDeleted() ? rows.without(row.key()) : rows.with(row.key(), row.value(), 0);
             }
         }
@@ -173,12 +188,24 @@ final class SimTableFiles implements TableFiles {
         public String checkpoint() {
             requireUsable();
             disk.requireRoom();
-            String name = disk.addCheckpoint(rows, flaw);
+            String name = disk.addCheckpoint(rows, flaw, replaced);
             duringWrite.run();
             return name;
         }
 
         /** Nothing decides by it. */
+        @Override
+        public BooleanSupplier compact() {
+            requireUsable();
+            disk.requireRoom();
+            replaced = Long.MAX_VALUE;
+            List<SimCursor> earlier = List.copyOf(cursors);
+            return () -> {
+                requireUsable();
+                return Collections.disjoint(earlier, cursors);
+            };
+        }
+
         @Override
         public long diskBytes() {
             return 0;

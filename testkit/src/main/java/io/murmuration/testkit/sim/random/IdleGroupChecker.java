@@ -88,7 +88,7 @@ final class IdleGroupChecker {
         for (long end = engine.now() + nanos; engine.now() < end; ) {
             boolean timers = checker.nextDue(any()) != Long.MAX_VALUE;
             if (timers
-                    || members.stream().anyMatch(IdleGroupChecker::hasEvents)
+                    || members.stream().anyMatch(IdleGroupChecker::awaitsExpiry)
                     || checker.undelivered(any(), Long.MAX_VALUE, effect -> false) > 0) {
                 idleSince = engine.now();
             }
@@ -139,10 +139,11 @@ final class IdleGroupChecker {
         return members.get(0);
     }
 
-    private static boolean hasEvents(SimNode node) {
+    private static boolean awaitsExpiry(SimNode node) {
         Machine<?> machine = node.machine();
         FeedRows feed = machine == null ? null : machine.appliedState().feed();
-        return feed != null && node.disk().tables().inspect(feed::count) > 0;
+        return (feed != null && node.disk().tables().inspect(feed::count) > 0)
+                || (machine != null && machine.appliedState().expiry().needsTime());
     }
 
     private static LogTime time(SimNode node) {

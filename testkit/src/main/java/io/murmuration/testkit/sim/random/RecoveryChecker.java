@@ -98,6 +98,7 @@ final class RecoveryChecker {
         group.clients().close();
         await(() -> group.clients().open() == 0, "calls are still in flight");
         await(this::allServe, "a replica that was stopped is not started");
+        purge();
         if (sessionsEnd()) {
             // A command that was sent twice in an expired session has an unknown outcome. None may be refused.
             lastCalls(call -> call.command == null || call.status != SimCall.Status.FAILED);
@@ -165,6 +166,26 @@ final class RecoveryChecker {
                     expected.test(call),
                     call + " on " + call.node + " ended " + call.status + " (" + call.answer
                             + ") although all faults have ended");
+        }
+    }
+
+    /** Requires a purge to succeed if all members are healthy, in runs that purge. */
+    private void purge() {
+        SimPurges purges = group.purges();
+        if (purges == null) {
+            return;
+        }
+        engine.runFor(purges.busyNanos());
+        List<SimNode> members = awaitHealthy();
+        if (members.size() == members().everyone().count() && members().featureLevel() == FeatureLevel.LATEST) {
+            List<String> failures = new ArrayList<>();
+            // An abandoned transfer keeps its snapshot open for a while.
+            int timeouts = 2 * SimTableDisk.RELEASE_TIMEOUTS;
+            purges.start(members.get(members.size() - 1), timeouts * timeout, failures::add);
+            for (int waited = 0; failures.isEmpty() && waited < 2 * timeouts; waited++) {
+                engine.runFor(timeout);
+            }
+            require(failures.equals(List.of("")), "a purge ended with " + failures + " although all faults have ended");
         }
     }
 

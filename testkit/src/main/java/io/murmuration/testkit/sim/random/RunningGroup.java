@@ -31,6 +31,7 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
     private final LeadershipChecker leadership;
     private final InvariantChecker invariants;
     private @Nullable StateComparisons comparisons;
+    private @Nullable SimPurges purges;
 
     /**
      * Creates a group without replicas.
@@ -64,6 +65,16 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
         comparisons.begin();
     }
 
+    void beginPurges(SimRandom random) {
+        purges = new SimPurges(this, random);
+        purges.begin();
+    }
+
+    @Nullable
+    SimPurges purges() {
+        return purges;
+    }
+
     /** The comparisons of states, or null if this run has none. */
     @Nullable
     StateComparisons comparisons() {
@@ -74,6 +85,9 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
     void calm() {
         if (comparisons != null) {
             comparisons.calm();
+        }
+        if (purges != null) {
+            purges.calm();
         }
         operators.calm();
         leadership.calm();

@@ -117,6 +117,9 @@ public final class Simulation implements Deployment {
         idlePeriods.begin();
         upgrades.begin();
         projections.begin();
+        if (profile.has(Fault.PURGE) && steady == null) {
+            groups.forEach(group -> group.beginPurges(engine.random("purges")));
+        }
         if (profile.has(Fault.VERIFY)) {
             groups.forEach(group -> group.beginComparisons(engine.random("comparisons")));
         }

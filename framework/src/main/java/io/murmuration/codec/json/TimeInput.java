@@ -1,4 +1,4 @@
-package io.murmuration.http.json;
+package io.murmuration.codec.json;
 
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads timestamps in RFC 3339, and in the variants of it that languages, databases and browsers write. */
-final class TimeInput {
+public final class TimeInput {
     /** A space stands for the offset's plus sign, because a URL turns that into one. */
     private static final Pattern TIMESTAMP = Pattern.compile(
             "(?<date>[+-]?\\d{4,10}-\\d\\d-\\d\\d)[T ](?<time>\\d\\d:\\d\\d)"
@@ -24,24 +24,24 @@ final class TimeInput {
 
     private TimeInput() {}
 
-    static Instant instant(String text) {
+    public static Instant instant(String text) {
         return Instant.parse(iso(text, true));
     }
 
-    static OffsetDateTime withOffset(String text) {
+    public static OffsetDateTime withOffset(String text) {
         return OffsetDateTime.parse(iso(text, true));
     }
 
-    static LocalDateTime local(String text) {
+    public static LocalDateTime local(String text) {
         return LocalDateTime.parse(iso(text, false));
     }
 
     /** ZonedDateTime.parse would replace an offset that the zone does not have at that time. */
-    static ZonedDateTime zoned(String text) {
+    public static ZonedDateTime zoned(String text) {
         TemporalAccessor parsed = DateTimeFormatter.ISO_ZONED_DATE_TIME.parse(iso(text, true));
         ZonedDateTime time = ZonedDateTime.from(parsed);
         if (!time.getOffset().equals(ZoneOffset.from(parsed))) {
-            throw new InvalidInput("has an offset that " + time.getZone() + " does not have at that time.");
+            throw new BadValue("has an offset that " + time.getZone() + " does not have at that time.");
         }
         return time;
     }
@@ -52,14 +52,14 @@ final class TimeInput {
         if (!parts.matches()) {
             return text;
         } else if (needsOffset != (parts.group("offset") != null)) {
-            throw new InvalidInput(
+            throw new BadValue(
                     needsOffset
                             ? "has no offset from UTC. Add Z, or one such as +01:00."
                             : "is a local time, which cannot keep an offset from UTC. Remove the offset.");
         } else if ("60".equals(parts.group("second"))) {
-            throw new InvalidInput("is a leap second, which the service cannot store.");
+            throw new BadValue("is a leap second, which the service cannot store.");
         } else if (!part(parts, "finer", "").matches("0*")) {
-            throw new InvalidInput("is more precise than a nanosecond. Round it to nine digits after the point.");
+            throw new BadValue("is more precise than a nanosecond. Round it to nine digits after the point.");
         }
         String local = parts.group("date") + "T" + parts.group("time") + ":" + part(parts, "second", "00") + "."
                 + part(parts, "nanos", "0");

@@ -1,0 +1,58 @@
+package io.murmuration.core.apply.feed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.murmuration.core.apply.rows.RowInput;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.table.Row;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Produces the rows of a feed that continues at an offset, and reads those of a backup. Not thread-safe. */
+public final class FeedLoader {
+    private final BiConsumer<byte[], byte[]> rows;
+    private long count;
+    private long position;
+
+    public FeedLoader(FeedOffset first, BiConsumer<byte[], byte[]> rows) {
+        this.rows = rows;
+        this.count = first.count();
+        rows.accept(FeedTable.HEAD, FeedRows.headOf(first, 0));
+    }
+
+    /** How many events precede the next. */
+    public long count() {
+        return count;
+    }
+
+    public void add(long history, long elapsedMillis, long timeMillis, String key, Encoded value) {
+        byte[] stored = new EventRow(history, position, elapsedMillis, timeMillis, key, value).stored();
+        rows.accept(FeedTable.event(count++), stored);
+        position += EventRow.OVERHEAD_BYTES + stored.length;
+    }
+
+    public static boolean isEvent(Row row) {
+        return Arrays.compareUnsigned(row.key(), FeedTable.HEAD) > 0;
+    }
+
+    /** The offset after an event, or for the other {@linkplain FeedTable#isLocal local row} that before the oldest. */
+    public static FeedOffset offsetOf(Row row) {
+        RowInput in = new RowInput(row.value());
+        return new FeedOffset(isEvent(row) ? FeedTable.countIn(row.key()) + 1 : in.number(), in.number());
+    }
+
+    /** Keeps a projection of this name from running until an operator forgets it. */
+    public static Row retired(String projection) {
+        return new Row(
+                FeedTable.projection(projection),
+                ProjectionRecord.retired(projection).text().getBytes(UTF_8));
+    }
+
+    /** The record in a row, or null if it holds something else. */
+    public static @Nullable ProjectionRecord projectionOf(Row row) {
+        return Arrays.compareUnsigned(row.key(), FeedTable.PROJECTIONS) > 0 && !FeedTable.isLocal(row.key())
+                ? ProjectionRecord.parse(new String(row.value(), UTF_8))
+                : null;
+    }
+}

@@ -1,0 +1,30 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs that let a purge succeed although a member still has old data. */
+final class PurgeMutants {
+    private static final String SOURCE = "purge";
+    private static final String REPLICA = "actor/driver/ReplicaPurge.java";
+
+    private PurgeMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("one member is enough", SOURCE, "the others keep their data")
+                        .patch(
+                                "core/client/PurgeCollector.java",
+                                "confirmed.containsAll(members)",
+                                "!confirmed.isEmpty()")
+                        .withEntities("PURGE,LATEST_LEVEL,CUT")
+                        .caughtBy("PURGED"),
+                Mutant.of("table is not compacted", SOURCE, "its files keep replaced rows")
+                        .patch(REPLICA, "enter(Stage.COMPACT);", "enter(Stage.SNAPSHOT);")
+                        .withEntities("PURGE,LATEST_LEVEL,LOSS")
+                        .caughtBy("PURGED"),
+                Mutant.of("log is not dropped", SOURCE, "its tail keeps old commands")
+                        .patch(REPLICA, "enter(Stage.DROP);", "enter(Stage.RETIRE);")
+                        .withEntities("PURGE,LATEST_LEVEL,LOSS")
+                        .caughtBy("PURGED"));
+    }
+}
