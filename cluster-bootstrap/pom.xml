@@ -124,6 +124,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-csv</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-testkit</artifactId>
       <scope>test</scope>

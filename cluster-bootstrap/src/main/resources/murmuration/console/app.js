@@ -1,6 +1,7 @@
 // Shows the page that the URL's fragment names: #/groups/NAME, #/services/NAME, or else the overview.
 
 import {h, render} from './dom.js';
+import {EntityBrowser} from './entity-browser.js';
 import {mountGroupView} from './group-view.js';
 import {Overview} from './overview.js';
 import {PendingWork} from './pending-work.js';
@@ -10,6 +11,7 @@ const base = new URL('..', import.meta.url);
 const [title, trail, overviewPage, servicePage, groupPage] =
   ['title', 'trail', 'overview', 'service', 'group'].map(id => document.getElementById(id));
 const overview = new Overview(overviewPage, base);
+const entities = new EntityBrowser(document.getElementById('entities'), base);
 let serviceView = null;
 /** The open page, after those that the user came through: `{kind, name, hash, scroll}`. */
 let path = [{kind: 'overview', name: 'Groups', hash: '#/'}];
@@ -56,6 +58,7 @@ function show() {
   servicePage.hidden = page.kind !== 'service';
   groupPage.replaceChildren();
   polling = start(page);
+  entities.open(page.kind === 'overview' ? null : page.name);
 
   if (first) return;
   scrollTo(0, page.scroll ?? 0);

@@ -11,7 +11,7 @@ export function getJson(url, signal) {
 /** Sends a change and follows it to its result, as for `getJson`. `base` is the URL of /murmuration/. */
 export async function postJson(base, url, fields, token) {
   const signal = AbortSignal.timeout(CHANGE_MILLIS + TIMEOUT_MILLIS);
-  const headers = {'Content-Type': 'application/json', ...token && {Authorization: `Bearer ${token}`}};
+  const headers = headersFor(token);
   const body = JSON.stringify({...fields, timeoutMillis: CHANGE_MILLIS});
   let result = await fetchJson(url, {method: 'POST', signal, headers, body});
   while (result.operation) {
@@ -20,11 +20,25 @@ export async function postJson(base, url, fields, token) {
   return result;
 }
 
+/** Sends a read that needs credentials, and resolves with the text of its JSON. */
+export async function postForText(url, fields, token) {
+  const signal = AbortSignal.timeout(CHANGE_MILLIS);
+  return (await fetchOk(url, {method: 'POST', signal, headers: headersFor(token), body: JSON.stringify(fields)})).text();
+}
+
+function headersFor(token) {
+  return {'Content-Type': 'application/json', ...token && {Authorization: `Bearer ${token}`}};
+}
+
 async function fetchJson(url, options) {
+  return (await fetchOk(url, options)).json();
+}
+
+async function fetchOk(url, options) {
   // fetch refuses a URL that has inherited credentials from the page's. The browser sends them anyway.
   const plain = Object.assign(new URL(url), {username: '', password: ''});
   const response = await fetch(plain, {...options, cache: 'no-store'});
-  if (response.ok) return response.json();
+  if (response.ok) return response;
   const body = await response.json().catch(() => null);
   throw Object.assign(new Error(body?.error ?? ''), {status: response.status, code: body?.code});
 }

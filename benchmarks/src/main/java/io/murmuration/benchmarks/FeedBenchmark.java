@@ -96,7 +96,7 @@ final class FeedBenchmark implements Callable<Integer> {
         }
     }
 
-    private static Pairs.Sample write(CounterCluster cluster, String group, int millis) throws Exception {
+    static Pairs.Sample write(CounterCluster cluster, String group, int millis) throws Exception {
         CpuTimes before = CpuTimes.now(cluster.processes());
         Recorder.Measured measured =
                 CounterCluster.measured(cluster.node("n1").ask("put " + group + " " + millis), TIMEOUT);
@@ -113,7 +113,7 @@ final class FeedBenchmark implements Callable<Integer> {
         return Pairs.Sample.of(events, before, CpuTimes.now(cluster.processes()));
     }
 
-    private static String answer(JvmNode node, String request) throws Exception {
+    static String answer(JvmNode node, String request) throws Exception {
         String answer = node.ask(request).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         FeatureCluster.check(!answer.startsWith("!"), answer);
         return answer;

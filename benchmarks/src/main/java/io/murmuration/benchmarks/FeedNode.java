@@ -50,8 +50,12 @@ final class FeedNode {
 
     private FeedNode(MurmurationNode node) {
         this.node = node;
-        groups.put("silent", node.start(Group.of("silent", machine(false))));
+        groups.put("silent", node.start(silent()));
         groups.put("feed", node.start(Group.of("feed", machine(true))));
+    }
+
+    static Group<?> silent() {
+        return Group.of("silent", machine(false));
     }
 
     private static StateMachine<Entities<Value>> machine(boolean publishes) {

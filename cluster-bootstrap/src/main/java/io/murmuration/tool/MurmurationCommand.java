@@ -5,11 +5,13 @@ import io.murmuration.tool.admin.DeleteGroupCommand;
 import io.murmuration.tool.admin.DismissCommand;
 import io.murmuration.tool.admin.DrainCommand;
 import io.murmuration.tool.admin.EffectsCommand;
+import io.murmuration.tool.admin.EntityCommand;
 import io.murmuration.tool.admin.EraseCommand;
 import io.murmuration.tool.admin.ExplainCommand;
 import io.murmuration.tool.admin.MembersCommand;
 import io.murmuration.tool.admin.OkToStopCommand;
 import io.murmuration.tool.admin.ProjectionsCommand;
+import io.murmuration.tool.admin.PurgeCommand;
 import io.murmuration.tool.admin.ReseedCommand;
 import io.murmuration.tool.admin.ShardsCommand;
 import io.murmuration.tool.admin.SnapshotCommand;
@@ -21,6 +23,8 @@ import io.murmuration.tool.backup.BackupCommand;
 import io.murmuration.tool.backup.CheckBackupCommand;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.data.ExportCommand;
+import io.murmuration.tool.data.ImportCommand;
 import io.murmuration.tool.journal.JournalCommand;
 import io.murmuration.tool.recovery.RecoverCommand;
 import io.murmuration.tool.recovery.RestoreCommand;
@@ -71,6 +75,10 @@ import picocli.CommandLine.Spec;
             BackupCommand.class,
             CheckBackupCommand.class,
             RestoreCommand.class,
+            EntityCommand.class,
+            ExportCommand.class,
+            ImportCommand.class,
+            PurgeCommand.class,
             RecoverCommand.class,
             JournalCommand.class,
         },

@@ -40,7 +40,17 @@ import org.slf4j.LoggerFactory;
 public final class AdminRoutes implements ManagementRouteProvider {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
     private static final Set<String> ROOTS = Set.of(
-            "groups", "services", "explain", "drain", "undrain", "operations", "backups", "console", "nodes", "feeds");
+            "groups",
+            "services",
+            "explain",
+            "drain",
+            "undrain",
+            "operations",
+            "backups",
+            "console",
+            "nodes",
+            "feeds",
+            "stores");
     private static final AttributeKey<String> CALLER = AttributeKey.create("murmuration-caller", String.class);
     private static final Pattern BUILT_IN_PROVIDER =
             Pattern.compile("|(org\\.apache\\.pekko|io\\.murmuration\\.bootstrap)\\..*");
@@ -146,6 +156,10 @@ public final class AdminRoutes implements ManagementRouteProvider {
                 start(request, body -> new Feeds(node).change(subject, Projections.Change.REBUILD, body));
             case "feeds/*/forget" ->
                 start(request, body -> new Feeds(node).change(subject, Projections.Change.FORGET, body));
+            case "stores" -> get(request, new DataRoutes(node)::names);
+            case "stores/*/get" -> readData(request, body -> new DataRoutes(node).get(subject, body));
+            case "stores/*/list" -> readData(request, body -> new DataRoutes(node).list(subject, body));
+            case "stores/*/purge" -> start(request, body -> new DataRoutes(node).purge(subject, body));
             case "operations/*" -> only(HttpMethods.GET, request, () -> operations.await(subject, waitOf(request)));
             case "backups/*" -> post(request, body -> CompletableFuture.completedStage(backups.download(subject)));
             case "drain" -> start(request, this::drain);
@@ -189,8 +203,19 @@ public final class AdminRoutes implements ManagementRouteProvider {
         return post(request, body -> operations.await(operations.start(() -> work.apply(body)), wait));
     }
 
+    /** A key may be personal data, which no purge could remove from the log. */
+    private CompletionStage<HttpResponse> readData(
+            HttpRequest request, Function<RequestBody, CompletionStage<ObjectNode>> read) {
+        return post(request, false, body -> read.apply(body).thenApply(json -> Documents.response(200, json)));
+    }
+
     private CompletionStage<HttpResponse> post(
             HttpRequest request, Function<RequestBody, CompletionStage<HttpResponse>> handler) {
+        return post(request, true, handler);
+    }
+
+    private CompletionStage<HttpResponse> post(
+            HttpRequest request, boolean logsBody, Function<RequestBody, CompletionStage<HttpResponse>> handler) {
         return only(
                 HttpMethods.POST,
                 request,
@@ -200,7 +225,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
                                     "[{}] admin request path={} body={} {}",
                                     node.name(),
                                     request.getUri().getPathString(),
-                                    body,
+                                    logsBody ? body : "-",
                                     request.getAttribute(CALLER).orElseThrow());
                             return handler.apply(body);
                         }));

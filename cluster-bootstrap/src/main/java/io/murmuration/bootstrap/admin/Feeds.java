@@ -2,7 +2,6 @@ package io.murmuration.bootstrap.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.GroupClient;
 import io.murmuration.actor.feed.ProjectionAdmin;
 import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.apply.feed.ProjectionRecord;
@@ -14,18 +13,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /** The routes for the feeds of this node's groups and services, and for their projections. */
 record Feeds(LocalNode node) {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
     private List<FeedAccess> all() {
-        return Stream.<GroupClient>concat(
-                        node.services().all().stream(),
-                        node.replicas().stream()
-                                .filter(replica ->
-                                        node.services().ownerOf(replica.group()).isEmpty()))
+        return node.stores().stream()
                 .map(FeedAccess.class::cast)
                 .filter(feed -> Objects.requireNonNull(feed.options()).publishing() != null)
                 .toList();

@@ -2,6 +2,7 @@ package io.murmuration.bootstrap.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.GroupClient;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.actor.gateway.GatewayReplica;
@@ -22,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,16 @@ final class LocalNode {
     List<Replica<?>> replicas() {
         return murmuration().replicas().stream()
                 .sorted(Comparator.comparing(Replica::group))
+                .toList();
+    }
+
+    /** The sharded services, and the groups that belong to none. */
+    List<GroupClient> stores() {
+        return Stream.<GroupClient>concat(
+                        services.all().stream(),
+                        replicas().stream()
+                                .filter(replica ->
+                                        services.ownerOf(replica.group()).isEmpty()))
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.murmuration.Membership;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.machine.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +115,16 @@ final class RequestBody {
             throw wrong(field, "a name");
         }
         return fields.path(field).textValue();
+    }
+
+    /** Any text that is not longer than a key and a name; empty if the field is missing. */
+    String text(String field) {
+        if (has(field)
+                && (!fields.path(field).isTextual()
+                        || fields.path(field).asText().length() > 2 * Keys.LENGTH_MAX)) {
+            throw wrong(field, "a string of at most " + Keys.LENGTH_MAX + " characters");
+        }
+        return fields.path(field).asText();
     }
 
     boolean has(String field) {

@@ -1,28 +1,11 @@
 package io.murmuration.tool.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
-import io.murmuration.sharding.ShardedGroup;
-import io.murmuration.tool.cli.ByteProgress;
-import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
-import io.murmuration.tool.client.NodeClient;
-import io.murmuration.tool.client.RemoteCommand;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,10 +14,7 @@ import picocli.CommandLine.Option;
         name = "backup",
         description = "Writes a consistent backup of a running group to a file, or of a sharded service to a"
                 + " directory. The default timeout is 30m.")
-public final class BackupCommand extends RemoteCommand {
-    private static final Duration LEASE_MIN = Duration.ofSeconds(1);
-    private static final long EXIT_WAIT_SECONDS = 30;
-
+public final class BackupCommand extends BackupTaker {
     @Option(
             names = "--out",
             required = true,
@@ -44,177 +24,27 @@ public final class BackupCommand extends RemoteCommand {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path out;
 
-    @Option(
-            names = "--service",
-            paramLabel = "NAME",
-            description = "The sharded service; list all its nodes in --url, or add --discover. Optional if the node"
-                    + " runs nothing else.")
-    private @Nullable String service;
-
-    @Option(
-            names = "--lease",
-            paramLabel = "TIME",
-            converter = TimeoutConverter.class,
-            description = "How long commands between shards stay paused if this command dies. Default: 1m.")
-    private Duration lease = Duration.ofMinutes(1);
-
-    @Override
-    protected Duration defaultTimeout() {
-        return Duration.ofMinutes(30);
-    }
-
     @Override
     public Integer call() {
-        if (service != null && group().isPresent()) {
-            throw CommandException.unusable("Pass either --service or --group.");
-        } else if (service != null && !isGroupName(service)) {
-            throw CommandException.unusable("The service name \"" + service
-                    + "\" is invalid; a name has 1 to 48 letters, digits, hyphens and underscores.");
-        } else if (lease.compareTo(LEASE_MIN) < 0) {
-            throw CommandException.unusable("--lease is " + lease.toMillis() + "ms; it must be at least 1s.");
-        }
-        List<NodeClient> nodes = connection.open();
-        try {
-            String chosen = service != null || group().isPresent() ? service : onlyService(nodes);
-            if (chosen != null) {
-                backUpService(nodes, chosen);
-            } else {
-                backUpGroup(nodes);
-            }
-            return ExitCodes.FINE;
-        } catch (IOException e) {
-            throw CommandException.unusable(
-                    "The backup cannot be written to " + out + " (" + e + "). Check the directory and its disk.");
-        }
+        takeInto(out);
+        return ExitCodes.FINE;
     }
 
-    /** Returns null if the first node that answers runs no sharded service. */
-    private @Nullable String onlyService(List<NodeClient> nodes) {
-        for (NodeClient node : nodes) {
-            JsonNode services = services(node);
-            if (services.isArray() && services.isEmpty()) {
-                return null;
-            } else if (services.isArray()) {
-                Set<String> own = Set.copyOf(groupsOf(services.get(0)));
-                if (services.size() == 1
-                        && isGroupName(services.get(0).path("service").asText())
-                        && report(node, false, statusTimeout())
-                                .path("groups")
-                                .valueStream()
-                                .allMatch(
-                                        each -> own.contains(each.path("group").asText()))) {
-                    return services.get(0).path("service").asText();
-                }
-                throw CommandException.unusable(node.url() + " runs more than one service or group. Choose a sharded"
-                        + " service (" + String.join(", ", services.findValuesAsText("service"))
-                        + ") with --service, or another group with --group.");
-            }
-        }
-        return null;
+    @Override
+    boolean keeps() {
+        return true;
     }
 
-    /** Returns a missing node after a failure, which includes a build without sharding. Later requests report it. */
-    private JsonNode services(NodeClient node) {
-        try {
-            return node.get("services", statusTimeout()).path("services");
-        } catch (CommandException failure) {
-            return MissingNode.getInstance();
-        }
-    }
-
-    private static List<String> groupsOf(JsonNode service) {
-        int shards = Math.min(service.path("shards").asInt(), ShardedGroup.SHARDS_MAX);
-        return BackupManifest.groupNames(service.path("service").asText(), shards);
-    }
-
-    private void backUpService(List<NodeClient> nodes, String name) throws IOException {
-        ServiceBackup backup = new ServiceBackup(this, nodes, name, lease);
-        CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        // On SIGINT and SIGTERM, the JVM waits until the deliveries are resumed and the new files are discarded.
-        Thread onExit = new Thread(() -> {
-            backup.cancel();
-            ended.completeOnTimeout(false, EXIT_WAIT_SECONDS, TimeUnit.SECONDS).join();
-        });
-        Runtime.getRuntime().addShutdownHook(onExit);
-        BackupManifest manifest;
-        try {
-            manifest = backup.writeTo(out);
-        } catch (CommandException failure) {
-            throw notWritten(failure);
-        } finally {
-            ended.complete(true);
-        }
+    @Override
+    void taken(BackupManifest manifest) {
         output.line(
                 "Wrote %s: service %s with %,d shards as a consistent cut, %,d bytes.",
-                out, name, manifest.shards(), manifest.bytes());
+                out, manifest.service(), manifest.shards(), manifest.bytes());
         output.document(manifest.json().put("directory", out.toString()).put("bytes", manifest.bytes()));
     }
 
-    private void backUpGroup(List<NodeClient> nodes) throws IOException {
-        Path file = destination();
-        // Only its owner can read a temporary file. The exit hook also runs on SIGINT and SIGTERM.
-        Path partial = Files.createTempFile(file.getParent(), ".murmuration-backup-", ".partial");
-        partial.toFile().deleteOnExit();
-        try {
-            Target target = locate(nodes);
-            BackupInfo info = fetch(target, partial);
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-            BackupFiles.forceDirectory(Objects.requireNonNull(file.getParent()));
-            BackupFiles.reportStored(target.node(), List.of(info), output);
-            print(info, warnings(target));
-        } finally {
-            Files.deleteIfExists(partial);
-        }
-    }
-
-    private List<String> warnings(Target target) {
-        return services(target.node())
-                .valueStream()
-                .filter(each -> groupsOf(each).contains(target.group()))
-                .map(each -> each.path("service").asText())
-                .map(name -> "Group " + target.group() + " is part of the sharded service " + name + ". Backups of"
-                        + " single groups are not a consistent cut, so restoring them can lose or repeat commands"
-                        + " between shards. Use --service " + name + ".")
-                .toList();
-    }
-
-    /** Resolves a symbolic link, and refuses a device or pipe, because the rename would replace them. */
-    private Path destination() throws IOException {
-        Path file = Files.exists(out) ? out.toRealPath() : out.toAbsolutePath();
-        if (out.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
-            throw CommandException.unusable("--out is \"" + out + "\", which is not a regular file. Name a file.");
-        }
-        if (!Files.isDirectory(Objects.requireNonNull(file.getParent()))) {
-            throw CommandException.unusable("The directory " + file.getParent() + " does not exist. Create it first.");
-        }
-        return file;
-    }
-
-    private BackupInfo fetch(Target target, Path partial) throws IOException {
-        ObjectNode taken = run(target.node(), target.path("backup"), Output.object());
-        long bytes = taken.path("bytes").asLong();
-        try {
-            return BackupFiles.download(
-                    target,
-                    taken,
-                    partial,
-                    timeout().minus(elapsed()),
-                    size -> progress(String.format(Locale.ROOT, "Received %,d of %,d bytes.", size, bytes)),
-                    new ByteProgress(this::progress));
-        } catch (CommandException failure) {
-            throw notWritten(failure);
-        }
-    }
-
-    /** A backup changes nothing, so its outcome is never unknown. */
-    private static CommandException notWritten(CommandException failure) {
-        return new CommandException(
-                failure.exitCode() == ExitCodes.UNKNOWN_OUTCOME ? ExitCodes.PROBLEM : failure.exitCode(),
-                failure.code(),
-                failure.getMessage() + " No backup was written.");
-    }
-
-    private void print(BackupInfo info, List<String> warnings) {
+    @Override
+    void taken(BackupInfo info, List<String> warnings) {
         output.line("Wrote %s: group %s at index %d, %,d bytes.", out, info.group(), info.index(), info.bytes());
         ObjectNode result = Output.object()
                 .put("file", out.toString())

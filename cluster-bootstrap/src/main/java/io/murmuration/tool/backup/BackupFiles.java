@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /** Downloads backup files, and makes them durable. */
-final class BackupFiles {
+public final class BackupFiles {
     private BackupFiles() {}
 
     /**
@@ -84,14 +84,14 @@ final class BackupFiles {
         }
     }
 
-    static void force(Path file) throws IOException {
+    public static void force(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
     }
 
     /** Windows cannot open a directory. */
-    static void forceDirectory(Path directory) throws IOException {
+    public static void forceDirectory(Path directory) throws IOException {
         if (isPosix(directory)) {
             try (FileChannel channel = FileChannel.open(directory)) {
                 channel.force(true);
@@ -99,7 +99,7 @@ final class BackupFiles {
         }
     }
 
-    static boolean isPosix(Path path) {
+    public static boolean isPosix(Path path) {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 }

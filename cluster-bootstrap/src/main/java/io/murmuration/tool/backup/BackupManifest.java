@@ -35,7 +35,7 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
     private static final int BYTES_MAX = 16 << 20;
 
     /** The names of a service's groups, in the order of {@link #groups}. */
-    static List<String> groupNames(String service, int shards) {
+    public static List<String> groupNames(String service, int shards) {
         return Stream.concat(
                         IntStream.range(0, shards).mapToObj(shard -> service + "-" + shard + "-of-" + shards),
                         Stream.of(service + "-placement"))

@@ -31,7 +31,7 @@ final class ServiceBackup {
     private static final int DOWNLOADS_MAX = 8;
     private static final long POLL_MILLIS = 100;
 
-    private final RemoteCommand command;
+    private final BackupTaker command;
     private final List<NodeClient> nodes;
     private final String service;
     private final Duration lease;
@@ -39,7 +39,7 @@ final class ServiceBackup {
 
     private record Described(NodeClient node, ObjectNode placement) {}
 
-    ServiceBackup(RemoteCommand command, List<NodeClient> nodes, String service, Duration lease) {
+    ServiceBackup(BackupTaker command, List<NodeClient> nodes, String service, Duration lease) {
         this.command = command;
         this.nodes = nodes;
         this.service = service;
@@ -80,7 +80,9 @@ final class ServiceBackup {
                     described.placement().path("replicationFactor").asInt(),
                     infos);
             directory.complete(manifest);
-            downloads.reportStored(infos, command.output);
+            if (command.keeps()) {
+                downloads.reportStored(infos, command.output);
+            }
             return manifest;
         }
     }

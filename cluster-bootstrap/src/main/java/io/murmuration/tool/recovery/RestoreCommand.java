@@ -13,6 +13,7 @@ import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.data.Resharding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,6 +75,9 @@ public final class RestoreCommand implements Callable<Integer> {
     private AdvanceOption advance;
 
     @Mixin
+    private Resharding resharding;
+
+    @Mixin
     private Output output;
 
     /** All groups in the backups by name, including those that are restored on other nodes only. */
@@ -85,10 +89,19 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        try {
+            return restore();
+        } finally {
+            resharding.close();
+        }
+    }
+
+    private int restore() {
         List<String> members = members();
         try {
             OfflineStorage.requireEmpty(folder);
-            for (Path file : files) {
+            check(resharding.apply(files.get(0), folder, output::progress), members);
+            for (Path file : files.subList(1, files.size())) {
                 check(file, members);
             }
         } catch (IOException e) {
@@ -197,6 +210,10 @@ public final class RestoreCommand implements Callable<Integer> {
                         ? "its members are all"
                         : members.size() == 1 ? "it is" : String.join(", ", members) + " are all");
         ArrayNode warnings = result.putArray("warnings");
+        resharding.warnings().forEach(warning -> {
+            warnings.add(warning);
+            output.progress("Warning: " + warning);
+        });
         groups.forEach((name, group) -> {
             if (group.alone() && SHARDED.matcher(name).matches()) {
                 String warning = "Group " + name + " is named like a part of a sharded service. Restoring such a group"

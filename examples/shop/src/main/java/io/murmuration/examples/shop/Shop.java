@@ -37,6 +37,11 @@ public final class Shop {
         return ShardedGroup.of("shop", machine(), ShardSettings.ofShards(4).withReplicationFactor(replicas));
     }
 
+    /** The definition for {@code murmuration export} and {@code import}. */
+    public static ShardedGroup<Entities<Customer>> service() {
+        return service(3);
+    }
+
     static HttpServer serve(MurmurationNode node, GroupClient shop) {
         // sample api begins
         return HttpApi.of(node.system(), shop)

@@ -1,0 +1,81 @@
+package io.murmuration.tool.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code murmuration entity} commands. */
+@Command(
+        name = "entity",
+        description = "Shows the entities of a running group or service as JSON.",
+        mixinStandardHelpOptions = true,
+        subcommands = {EntityCommand.Get.class, EntityCommand.Listing.class})
+public final class EntityCommand {
+    /** Called by picocli. */
+    EntityCommand() {}
+
+    abstract static class Reading extends StoreCommand {
+        @Option(
+                names = "--kind",
+                paramLabel = "NAME",
+                description = "The kind of entity. Default: the first, which has no name.")
+        private String kind = "";
+
+        @Option(
+                names = "--after",
+                paramLabel = "NEXT",
+                description = "Continue after the \"next\" of an earlier result.")
+        private String after = "";
+
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                description = "How many entities or rows to show at most, up to 1000. Default: 100.")
+        private int limit = 100;
+
+        @Override
+        protected Duration defaultTimeout() {
+            return STATUS_TIMEOUT;
+        }
+
+        final ObjectNode show(String action, ObjectNode body) {
+            Store store = store();
+            ObjectNode result = run(
+                    store.node(),
+                    store.path(action),
+                    body.put("kind", kind).put("after", after).put("limit", limit));
+            result.toPrettyString().lines().forEach(line -> output.line("%s", line));
+            output.document(result);
+            return result;
+        }
+    }
+
+    @Command(
+            name = "get",
+            description = "Shows one entity with its shard, rows, timers and pending commands. Exits with 1 if"
+                    + " it does not exist.")
+    static final class Get extends Reading {
+        @Parameters(paramLabel = "KEY", description = "The entity's key.")
+        private String key = "";
+
+        @Override
+        public Integer call() {
+            return show("get", Output.object().put("key", key)).path("exists").asBoolean()
+                    ? ExitCodes.FINE
+                    : ExitCodes.PROBLEM;
+        }
+    }
+
+    @Command(name = "list", description = "Lists entities in the order of their keys. For totals, use export.")
+    static final class Listing extends Reading {
+        @Override
+        public Integer call() {
+            show("list", Output.object());
+            return ExitCodes.FINE;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.murmuration.tool.admin;
+
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.client.NodeClient;
+import io.murmuration.tool.client.RemoteCommand;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** A command for a whole group or sharded service, which any one of its nodes carries out. */
+abstract class StoreCommand extends RemoteCommand {
+    @Option(
+            names = "--service",
+            paramLabel = "NAME",
+            description = "The sharded service. Optional if the node runs nothing else.")
+    private @Nullable String service;
+
+    record Store(NodeClient node, String name) {
+        String path(String action) {
+            return "stores/" + name + "/" + action;
+        }
+    }
+
+    final Store store() {
+        if (service != null && group().isPresent()) {
+            throw CommandException.unusable("Pass either --service or --group.");
+        }
+        String wanted = group().orElse(service);
+        return firstAnswer(connection.open(), node -> {
+            List<String> names =
+                    node.get("stores", statusTimeout()).path("stores").findValuesAsText("name");
+            String name = wanted == null && names.size() == 1 ? names.get(0) : wanted;
+            if (name == null || !names.contains(name) || !isGroupName(name)) {
+                throw CommandException.unusable(
+                        node.url() + " runs " + names.stream().limit(10).toList()
+                                + ". Choose one of them with --service or --group, or ask another node.");
+            }
+            return new Store(node, name);
+        });
+    }
+}

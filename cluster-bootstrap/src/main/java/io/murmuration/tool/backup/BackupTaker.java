@@ -1,0 +1,210 @@
+package io.murmuration.tool.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.BackupInfo;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.tool.cli.ByteProgress;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.client.NodeClient;
+import io.murmuration.tool.client.RemoteCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** A command that takes a backup of a running group or sharded service. */
+public abstract class BackupTaker extends RemoteCommand {
+    private static final Duration LEASE_MIN = Duration.ofSeconds(1);
+    private static final long EXIT_WAIT_SECONDS = 30;
+
+    @Option(
+            names = "--service",
+            paramLabel = "NAME",
+            description = "The sharded service; list all its nodes in --url, or add --discover. Optional if the node"
+                    + " runs nothing else.")
+    private @Nullable String service;
+
+    @Option(
+            names = "--lease",
+            paramLabel = "TIME",
+            converter = TimeoutConverter.class,
+            description = "How long commands between shards stay paused if this command dies. Default: 1m.")
+    private Duration lease = Duration.ofMinutes(1);
+
+    @Override
+    protected Duration defaultTimeout() {
+        return Duration.ofMinutes(30);
+    }
+
+    /** Whether the backup is kept, so that it counts for the nodes' metric. */
+    boolean keeps() {
+        return false;
+    }
+
+    void taken(BackupManifest manifest) {}
+
+    void taken(BackupInfo info, List<String> warnings) {}
+
+    /** Writes the backup of a group to a file, or that of a service to a directory. */
+    protected final void takeInto(Path out) {
+        if (service != null && group().isPresent()) {
+            throw CommandException.unusable("Pass either --service or --group.");
+        } else if (service != null && !isGroupName(service)) {
+            throw CommandException.unusable("The service name \"" + service
+                    + "\" is invalid; a name has 1 to 48 letters, digits, hyphens and underscores.");
+        } else if (lease.compareTo(LEASE_MIN) < 0) {
+            throw CommandException.unusable("--lease is " + lease.toMillis() + "ms; it must be at least 1s.");
+        }
+        List<NodeClient> nodes = connection.open();
+        try {
+            String chosen = service != null || group().isPresent() ? service : onlyService(nodes);
+            if (chosen != null) {
+                backUpService(nodes, chosen, out);
+            } else {
+                backUpGroup(nodes, out);
+            }
+
+        } catch (IOException e) {
+            throw CommandException.unusable(
+                    "The backup cannot be written to " + out + " (" + e + "). Check the directory and its disk.");
+        }
+    }
+
+    /** Returns null if the first node that answers runs no sharded service. */
+    private @Nullable String onlyService(List<NodeClient> nodes) {
+        for (NodeClient node : nodes) {
+            JsonNode services = services(node);
+            if (services.isArray() && services.isEmpty()) {
+                return null;
+            } else if (services.isArray()) {
+                Set<String> own = Set.copyOf(groupsOf(services.get(0)));
+                if (services.size() == 1
+                        && isGroupName(services.get(0).path("service").asText())
+                        && report(node, false, statusTimeout())
+                                .path("groups")
+                                .valueStream()
+                                .allMatch(
+                                        each -> own.contains(each.path("group").asText()))) {
+                    return services.get(0).path("service").asText();
+                }
+                throw CommandException.unusable(node.url() + " runs more than one service or group. Choose a sharded"
+                        + " service (" + String.join(", ", services.findValuesAsText("service"))
+                        + ") with --service, or another group with --group.");
+            }
+        }
+        return null;
+    }
+
+    /** Returns a missing node after a failure, which includes a build without sharding. Later requests report it. */
+    private JsonNode services(NodeClient node) {
+        try {
+            return node.get("services", statusTimeout()).path("services");
+        } catch (CommandException failure) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    private static List<String> groupsOf(JsonNode service) {
+        int shards = Math.min(service.path("shards").asInt(), ShardedGroup.SHARDS_MAX);
+        return BackupManifest.groupNames(service.path("service").asText(), shards);
+    }
+
+    private void backUpService(List<NodeClient> nodes, String name, Path out) throws IOException {
+        ServiceBackup backup = new ServiceBackup(this, nodes, name, lease);
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        // On SIGINT and SIGTERM, the JVM waits until the deliveries are resumed and the new files are discarded.
+        Thread onExit = new Thread(() -> {
+            backup.cancel();
+            ended.completeOnTimeout(false, EXIT_WAIT_SECONDS, TimeUnit.SECONDS).join();
+        });
+        Runtime.getRuntime().addShutdownHook(onExit);
+        BackupManifest manifest;
+        try {
+            manifest = backup.writeTo(out);
+        } catch (CommandException failure) {
+            throw notWritten(failure);
+        } finally {
+            ended.complete(true);
+        }
+        taken(manifest);
+    }
+
+    private void backUpGroup(List<NodeClient> nodes, Path out) throws IOException {
+        Path file = destination(out);
+        // Only its owner can read a temporary file. The exit hook also runs on SIGINT and SIGTERM.
+        Path partial = Files.createTempFile(file.getParent(), ".murmuration-backup-", ".partial");
+        partial.toFile().deleteOnExit();
+        try {
+            Target target = locate(nodes);
+            BackupInfo info = fetch(target, partial);
+            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            BackupFiles.forceDirectory(Objects.requireNonNull(file.getParent()));
+            if (keeps()) {
+                BackupFiles.reportStored(target.node(), List.of(info), output);
+            }
+            taken(info, warnings(target));
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private List<String> warnings(Target target) {
+        return services(target.node())
+                .valueStream()
+                .filter(each -> groupsOf(each).contains(target.group()))
+                .map(each -> each.path("service").asText())
+                .map(name -> "Group " + target.group() + " is part of the sharded service " + name + ". Backups of"
+                        + " single groups are not a consistent cut, so restoring them can lose or repeat commands"
+                        + " between shards. Use --service " + name + ".")
+                .toList();
+    }
+
+    /** Resolves a symbolic link, and refuses a device or pipe, because the rename would replace them. */
+    private static Path destination(Path out) throws IOException {
+        Path file = Files.exists(out) ? out.toRealPath() : out.toAbsolutePath();
+        if (out.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
+            throw CommandException.unusable("--out is \"" + out + "\", which is not a regular file. Name a file.");
+        }
+        if (!Files.isDirectory(Objects.requireNonNull(file.getParent()))) {
+            throw CommandException.unusable("The directory " + file.getParent() + " does not exist. Create it first.");
+        }
+        return file;
+    }
+
+    private BackupInfo fetch(Target target, Path partial) throws IOException {
+        ObjectNode taken = run(target.node(), target.path("backup"), Output.object());
+        long bytes = taken.path("bytes").asLong();
+        try {
+            return BackupFiles.download(
+                    target,
+                    taken,
+                    partial,
+                    timeout().minus(elapsed()),
+                    size -> progress(String.format(Locale.ROOT, "Received %,d of %,d bytes.", size, bytes)),
+                    new ByteProgress(this::progress));
+        } catch (CommandException failure) {
+            throw notWritten(failure);
+        }
+    }
+
+    /** A backup changes nothing, so its outcome is never unknown. */
+    private static CommandException notWritten(CommandException failure) {
+        return new CommandException(
+                failure.exitCode() == ExitCodes.UNKNOWN_OUTCOME ? ExitCodes.PROBLEM : failure.exitCode(),
+                failure.code(),
+                failure.getMessage() + " No backup was written.");
+    }
+}

@@ -1,0 +1,128 @@
+package io.murmuration.tool.data;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.Group;
+import io.murmuration.Murmuration;
+import io.murmuration.codec.SerializationSettings;
+import io.murmuration.codec.ValueJson;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.shard.ShardGroups;
+import io.murmuration.tool.cli.CommandException;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/** An application's definition with its serializers. It starts no group, and opens no port. Not thread-safe. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+final class Application implements AutoCloseable {
+    private static final String QUIET = """
+            pekko.loggers = ["org.apache.pekko.event.Logging$DefaultLogger"]
+            pekko.logging-filter = "org.apache.pekko.event.DefaultLoggingFilter"
+            pekko.log-config-on-start = off
+            """;
+
+    final StateMachine<?> machine;
+    final Codec codec;
+    final ValueJson json;
+    private final Object definition;
+    private final ActorSystem<Void> system;
+
+    private Application(Object definition, ActorSystem<Void> system) {
+        this.definition = definition;
+        this.system = system;
+        this.machine = definition instanceof ShardedGroup<?> service
+                ? service.machine()
+                : definition instanceof Group<?> group ? group.machine() : (StateMachine<?>) definition;
+        this.codec = codecOf(machine);
+        this.json = ValueJson.of(codec);
+    }
+
+    static Application start(Object definition, ClassLoader loader) {
+        Config config = ConfigFactory.parseString(QUIET).withFallback(SerializationSettings.of(loader));
+        return new Application(
+                definition,
+                ActorSystem.create(
+                        Behaviors.empty(),
+                        "murmuration-tool",
+                        BootstrapSetup.create(config).withClassloader(loader)));
+    }
+
+    Codec codecOf(StateMachine<?> any) {
+        try {
+            return Murmuration.codec(system, Group.of("data", any));
+        } catch (IllegalArgumentException refused) {
+            throw CommandException.unusable(
+                    refused.getMessage() + " Check that --class-path has the application's configuration.");
+        }
+    }
+
+    /** The codec of the groups themselves, which also knows their states and envelopes. */
+    Codec codecOf(Layout layout) {
+        return layout.isSharded()
+                ? codecOf(ShardGroups.machinesOf(service(layout)).apply(0))
+                : codec;
+    }
+
+    /** Null if the definition is only a machine. */
+    @Nullable
+    Layout layout() {
+        if (definition instanceof ShardedGroup<?> service) {
+            return new Layout(service.name(), service.shards(), service.replicationFactor());
+        }
+        return definition instanceof Group<?> group ? new Layout(group.name(), 0, Layout.DEFAULT_REPLICAS) : null;
+    }
+
+    /** Routes keys and commands for a sharded layout, whose name it need not have. */
+    @SuppressWarnings("unchecked") // any entities will do
+    ShardedGroup<?> service(Layout layout) {
+        ShardSettings settings = new ShardSettings(layout.shards(), layout.replicationFactor());
+        if (definition instanceof ShardedGroup<?> service) {
+            return service.withSettings(settings);
+        }
+        if (!hasEntities()) {
+            throw CommandException.unusable(
+                    "A machine without entities does not say how its commands are routed. Name the"
+                            + " ShardedGroup in --definition.");
+        }
+        return ShardedGroup.of(layout.name(), (StateMachine<Entities<Object>>) machine, settings);
+    }
+
+    boolean hasEntities() {
+        return machine.options().entities();
+    }
+
+    Kinds kinds() {
+        EntityState<?> entities = EntityState.in(machine.initial());
+        if (entities == null) {
+            throw CommandException.unusable("The data has entities, but the machine of --definition has one state.");
+        }
+        return Kinds.of(entities.schema());
+    }
+
+    /**
+     * Null if this release cannot read it. A cached reply or a timer may outlive its class, and is then copied as it
+     * is.
+     */
+    @Nullable
+    Object decodeOrNull(Encoded value) {
+        try {
+            return codec.decode(value);
+        } catch (Codec.CodecException unreadable) {
+            return null;
+        }
+    }
+
+    @Override
+    public void close() {
+        system.terminate();
+    }
+}

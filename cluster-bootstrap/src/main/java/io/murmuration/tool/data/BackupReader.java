@@ -1,0 +1,277 @@
+package io.murmuration.tool.data;
+
+import io.murmuration.BackupInfo;
+import io.murmuration.core.apply.feed.EventRow;
+import io.murmuration.core.apply.feed.FeedLoader;
+import io.murmuration.core.apply.feed.FeedTable;
+import io.murmuration.core.apply.feed.ProjectionRecord;
+import io.murmuration.core.apply.rows.RowFormat;
+import io.murmuration.core.apply.tables.IdempotencyKeys;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.RowCounters;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.spi.Relayed;
+import io.murmuration.sharding.shard.Mail;
+import io.murmuration.sharding.shard.ShardState;
+import io.murmuration.tool.backup.BackupManifest;
+import io.murmuration.tool.backup.BackupSource;
+import io.murmuration.tool.cli.ByteProgress;
+import io.murmuration.tool.cli.CommandException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a backup into items. Indices, sessions and the rows of deleted entities are left out. Not thread-safe. */
+final class BackupReader {
+    private final Layout layout;
+    private final Instant taken;
+    private final List<BackupSource> shards;
+    private final Application application;
+    private final Codec codec;
+    private final Mail mail = new Mail();
+
+    /** Checks a backup's file or directory. */
+    BackupReader(Path backup, Application application, Consumer<String> lines) throws IOException {
+        ByteProgress progress = new ByteProgress(lines);
+        shards = new ArrayList<>();
+        if (Files.isDirectory(backup)) {
+            BackupManifest manifest = BackupManifest.read(backup);
+            for (BackupInfo listed : manifest.groups().subList(0, manifest.shards())) {
+                shards.add(BackupSource.checkListed(backup, manifest, listed, progress));
+            }
+            layout = new Layout(manifest.service(), manifest.shards(), manifest.replicationFactor());
+            taken = manifest.taken();
+        } else {
+            shards.add(BackupSource.check(backup, progress));
+            layout = new Layout(shards.get(0).info().group(), 0, Layout.DEFAULT_REPLICAS);
+            taken = shards.get(0).info().taken();
+        }
+        this.application = application;
+        this.codec = application.codecOf(layout);
+    }
+
+    Layout layout() {
+        return layout;
+    }
+
+    /** Equal for all copies of this backup. */
+    String identity() {
+        return shards.stream()
+                .map(shard -> shard.info().groupId() + shard.head().last())
+                .collect(Collectors.joining(" ", "", taken.toString()));
+    }
+
+    void readInto(Item.Sink sink) throws IOException {
+        try {
+            List<Item.Shard> heads = new ArrayList<>();
+            for (BackupSource shard : shards) {
+                heads.add(note(shard));
+            }
+            sink.begin(new Item.Cut(layout, taken, heads));
+            for (int shard = 0; shard < shards.size(); shard++) {
+                read(shard, sink);
+            }
+        } catch (Codec.CodecException unreadable) {
+            throw CommandException.unusable("The application's classes cannot read " + layout.describe() + ". "
+                    + unreadable.getMessage() + " Check --definition and --class-path.");
+        }
+    }
+
+    private Item.Shard note(BackupSource shard) throws IOException {
+        try (BackupRows rows = new BackupRows(shard)) {
+            Snapshot head = rows.head();
+            if (layout.isSharded()) {
+                mail.note((ShardState<?>) codec.decodeState(head.state()));
+            } else if (head.state().manifest().startsWith(ShardState.class.getName())) {
+                throw CommandException.unusable(layout.name() + " is one shard. Use a backup of its whole service.");
+            }
+            return new Item.Shard(
+                    head.last(),
+                    head.timeMillis(),
+                    head.elapsedMillis(),
+                    head.managed().version(),
+                    head.managed().retention());
+        }
+    }
+
+    private void read(int shard, Item.Sink sink) throws IOException {
+        try (BackupRows rows = new BackupRows(shards.get(shard));
+                Garbage garbage = new Garbage(new BackupRows(shards.get(shard)))) {
+            Snapshot head = rows.head();
+            Object state = codec.decodeState(head.state());
+            if (!application.hasEntities()) {
+                sink.accept(
+                        shard,
+                        new Item.State(
+                                state instanceof ShardState<?> wrapper
+                                        ? Objects.requireNonNull(wrapper.content())
+                                        : state),
+                        0);
+            } else if (shards.get(shard).table() == null) {
+                throw CommandException.unusable(
+                        "The backup has one state, but the machine of --definition has entities.");
+            }
+            ManagedState managed = head.managed();
+            for (Record each : Stream.of(managed.timers(), managed.effects(), managed.keys())
+                    .<Record>flatMap(List::stream)
+                    .toList()) {
+                pass(shard, itemOf(each, null, head), sink);
+            }
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                pass(shard, garbage.includes(row.key()) ? null : itemOf(row, head), sink);
+            }
+        }
+    }
+
+    private static void pass(int shard, @Nullable Item item, Item.Sink sink) throws IOException {
+        if (item != null) {
+            sink.accept(shard, item, 0);
+        }
+    }
+
+    private @Nullable Item itemOf(Row row, Snapshot head) {
+        if (CellKeys.holdsValue(row.key())) {
+            return cellOf(row);
+        }
+        if (FeedLoader.isEvent(row)) {
+            EventRow event = EventRow.of(row.value());
+            return new Item.Event(
+                    event.key(),
+                    FeedLoader.offsetOf(row),
+                    event.timeMillis(),
+                    head.elapsedMillis() - event.elapsedMillis(),
+                    event.value());
+        }
+        if (FeedTable.isLocal(row.key())) {
+            return new Item.FeedStart(FeedLoader.offsetOf(row));
+        }
+        ProjectionRecord projection = FeedLoader.projectionOf(row);
+        if (projection != null) {
+            return new Item.Projection(
+                    projection.name(),
+                    projection.count(),
+                    projection.rebuilds() == ProjectionRecord.Rebuilds.ALWAYS,
+                    projection.isRetired());
+        }
+        List<String> awaited = CellLayout.partsOfAwaited(row.key());
+        if (!awaited.isEmpty()) {
+            return new Item.Awaited(new Item.Owner(awaited.get(0), awaited.get(1)), UUID.fromString(awaited.get(2)));
+        }
+        RowCounters counters = head.managed().rows();
+        Record content = counters == null ? null : RowFormat.liveContentOf(row, counters);
+        return content == null
+                ? null
+                : itemOf(
+                        content,
+                        content instanceof ManagedState.Timer ? null : Item.Owner.of(RowFormat.owner(row.value())),
+                        head);
+    }
+
+    private Item cellOf(Row row) {
+        List<String> names = CellKeys.namesOf(row.key());
+        String table = names.get(2);
+        Encoded stored = Row.entityOf(row.value());
+        try {
+            CellLayout cells = new CellLayout(application.kinds());
+            return new Item.Cell(
+                    new Item.Owner(table.isEmpty() ? names.get(0) : cells.kindOf(table), names.get(1)),
+                    table,
+                    names.get(3),
+                    application.codec.decode(stored),
+                    stored);
+        } catch (RuntimeException unreadable) {
+            throw new Codec.CodecException(
+                    "Entity " + CellKeys.describe(row.key()) + ": " + unreadable.getMessage(), unreadable);
+        }
+    }
+
+    private @Nullable Item itemOf(Record content, Item.@Nullable Owner owner, Snapshot head) {
+        long now = head.elapsedMillis();
+        if (content instanceof ManagedState.Timer timer) {
+            // A parked timer is due, so the leader parks it again if it must.
+            return timer.command().manifest().equals(Maintenance.class.getName())
+                    ? null
+                    : new Item.Timer(
+                            timer.key(),
+                            timer.dueMillis() - now,
+                            timer.hold() instanceof ManagedState.SetAside aside ? aside.why() : null,
+                            opened(timer.command()));
+        }
+        if (content instanceof ManagedState.Effect effect) {
+            boolean arrived =
+                    Mail.isEnvelope(effect.value().manifest()) && mail.hasArrived(codec.decode(effect.value()));
+            return arrived
+                    ? null
+                    : new Item.Effect(
+                            owner,
+                            effect.key(),
+                            effect.id(),
+                            effect.index(),
+                            effect.timeMillis(),
+                            effect.ageMillis(now, head.timeMillis()),
+                            opened(effect.value()));
+        }
+        ManagedState.Key key = (ManagedState.Key) content;
+        return new Item.Key(
+                owner,
+                IdempotencyKeys.keyOfUse(key.key()),
+                key.fingerprint(),
+                key.contents(),
+                key.index(),
+                now - key.elapsedMillis(),
+                key.reply());
+    }
+
+    private Encoded opened(Encoded value) {
+        return Mail.isEnvelope(value.manifest())
+                ? application.codec.encode(Objects.requireNonNull(((Relayed<?>) codec.decode(value)).command()))
+                : value;
+    }
+
+    /**
+     * The cells that name the rows of deleted entities follow all rows, in the same order. So a second reader runs
+     * ahead.
+     */
+    private static final class Garbage implements Closeable {
+        private final BackupRows rows;
+        private byte[] cell = {};
+
+        Garbage(BackupRows rows) {
+            this.rows = rows;
+        }
+
+        boolean includes(byte[] key) throws IOException {
+            if (CellKeys.isEntity(key) || !CellKeys.holdsValue(key)) {
+                return false;
+            }
+            while (Arrays.compareUnsigned(cell, CellKeys.firstGarbage()) < 0
+                    || CellKeys.compareGarbage(cell, key) < 0) {
+                Row next = rows.next();
+                cell = next == null ? CellKeys.end() : next.key();
+            }
+            return CellKeys.compareGarbage(cell, key) == 0;
+        }
+
+        @Override
+        public void close() throws IOException {
+            rows.close();
+        }
+    }
+}

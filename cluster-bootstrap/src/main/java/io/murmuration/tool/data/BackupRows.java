@@ -1,0 +1,74 @@
+package io.murmuration.tool.data;
+
+import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.TableReader;
+import io.murmuration.tool.backup.BackupSource;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the snapshot in a checked backup file: its head, and then one row at a time. Not thread-safe. */
+final class BackupRows implements Closeable {
+    private final InputStream in;
+    private final boolean hasTable;
+    private final ArrayDeque<Row> parsed = new ArrayDeque<>();
+    private final TableReader reader = new TableReader(parsed::add);
+    private final byte[] buffer = new byte[64 << 10];
+
+    BackupRows(BackupSource backup) throws IOException {
+        hasTable = backup.table() != null;
+        in = Channels.newInputStream(
+                FileChannel.open(backup.file()).position(backup.info().bytes() - backup.snapshotBytes()));
+    }
+
+    /** May be called once, before any row is read. */
+    Snapshot head() throws IOException {
+        if (!hasTable) {
+            Blocks.Builder whole = new Blocks.Builder(Long.MAX_VALUE);
+            for (byte[] block = in.readNBytes(Blocks.BLOCK_BYTES);
+                    block.length > 0;
+                    block = in.readNBytes(Blocks.BLOCK_BYTES)) {
+                whole.add(Blocks.of(block));
+            }
+            return SnapshotFormat.fromBlocks(whole.build());
+        }
+        Blocks head = null;
+        while (head == null && feed()) {
+            head = reader.head();
+        }
+        return SnapshotFormat.fromBlocks(Objects.requireNonNull(head));
+    }
+
+    /** Returns null after the last row. */
+    @Nullable
+    Row next() throws IOException {
+        boolean more = hasTable;
+        while (more && parsed.isEmpty()) {
+            more = feed();
+        }
+        return parsed.poll();
+    }
+
+    private boolean feed() throws IOException {
+        int read = in.read(buffer);
+        if (read < 0) {
+            reader.finish();
+            return false;
+        }
+        reader.feed(buffer, 0, read);
+        return true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}

@@ -1,0 +1,124 @@
+package io.murmuration.tool.data;
+
+import io.murmuration.Group;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.tool.cli.CommandException;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that supply the application's classes. */
+public final class DefinitionOptions {
+    private static final String HOW =
+            "Pass --class-path with the application's jars, and --definition with a static field, or a"
+                    + " static method without parameters, that gives its ShardedGroup, Group or StateMachine:"
+                    + " --class-path 'app.jar:lib/*' --definition com.example.Shop.service";
+
+    @Option(
+            names = "--definition",
+            paramLabel = "CLASS.MEMBER",
+            description =
+                    "The static field or method that gives the application's ShardedGroup, Group or StateMachine.")
+    private @Nullable String definition;
+
+    @Option(
+            names = "--class-path",
+            paramLabel = "PATH",
+            description = "The application's jars and directories, as for java -cp.")
+    private String classPath = "";
+
+    public boolean isGiven() {
+        return definition != null;
+    }
+
+    /** Loads the application, which the caller must close. */
+    Application load() {
+        if (definition == null) {
+            throw CommandException.unusable("This command needs the application's classes. " + HOW);
+        }
+        int dot = Math.max(definition.lastIndexOf('.'), definition.lastIndexOf('#'));
+        try {
+            ClassLoader loader = new URLClassLoader(urls(), DefinitionOptions.class.getClassLoader());
+            if (loader.getResource(definition.replace('.', '/') + ".class") != null) {
+                throw CommandException.unusable(
+                        definition + " is a class. Add a dot and the name of its member. " + HOW);
+            }
+            return Application.start(
+                    valueOf(
+                            classNamed(definition.substring(0, Math.max(0, dot)), loader),
+                            definition.substring(dot + 1).replace("()", "")),
+                    loader);
+        } catch (InvocationTargetException | ExceptionInInitializerError thrown) {
+            throw CommandException.unusable(definition + " has thrown " + thrown.getCause() + ". " + HOW);
+        } catch (ReflectiveOperationException | LinkageError | IOException missing) {
+            throw CommandException.unusable(definition + " cannot be loaded (" + missing + "). " + HOW);
+        }
+    }
+
+    /** Also finds a nested class by the name that it has in source code. */
+    private static Class<?> classNamed(String name, ClassLoader loader) throws ClassNotFoundException {
+        for (String tried = name; ; tried = tried.replaceFirst("\\.([^.]*)$", "\\$$1")) {
+            try {
+                return Class.forName(tried, true, loader);
+            } catch (ClassNotFoundException missing) {
+                if (!tried.contains(".")) {
+                    throw new ClassNotFoundException(name, missing);
+                }
+            }
+        }
+    }
+
+    /** Nothing else is called, because it might start the application. */
+    private static Object valueOf(Class<?> owner, String name) throws ReflectiveOperationException {
+        for (Method method : owner.getDeclaredMethods()) {
+            if (method.getParameterCount() == 0 && isDefinition(method, method.getReturnType(), name)) {
+                method.setAccessible(true);
+                return method.invoke(null);
+            }
+        }
+        for (Field field : owner.getDeclaredFields()) {
+            if (isDefinition(field, field.getType(), name)) {
+                field.setAccessible(true);
+                return field.get(null);
+            }
+        }
+        throw CommandException.unusable(owner.getName() + " has no suitable member named " + name + ". " + HOW);
+    }
+
+    private static boolean isDefinition(Member member, Class<?> type, String name) {
+        return member.getName().equals(name)
+                && Modifier.isStatic(member.getModifiers())
+                && List.of(ShardedGroup.class, Group.class, StateMachine.class).contains(type);
+    }
+
+    private URL[] urls() throws IOException {
+        List<URL> urls = new ArrayList<>();
+        for (String entry : classPath.split(File.pathSeparator, -1)) {
+            if (entry.endsWith("*")) {
+                try (DirectoryStream<Path> jars =
+                        Files.newDirectoryStream(Path.of(entry.substring(0, entry.length() - 1)), "*.jar")) {
+                    for (Path jar : jars) {
+                        urls.add(jar.toUri().toURL());
+                    }
+                }
+            } else if (!entry.isEmpty()) {
+                urls.add(Path.of(entry).toUri().toURL());
+            }
+        }
+        return urls.toArray(URL[]::new);
+    }
+}

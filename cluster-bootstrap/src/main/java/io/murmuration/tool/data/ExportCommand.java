@@ -1,0 +1,81 @@
+package io.murmuration.tool.data;
+
+import io.murmuration.tool.backup.BackupTaker;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code murmuration export} command. */
+@Command(
+        name = "export",
+        description = "Writes a running group or sharded service, or a backup, as JSON Lines from one"
+                + " consistent cut. The default timeout for taking the cut is 30m.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class ExportCommand extends BackupTaker {
+    @Parameters(
+            paramLabel = "BACKUP",
+            arity = "0..1",
+            description = "The backup to export. Without it, one is taken from --url.")
+    private @Nullable Path backup;
+
+    @Option(
+            names = "--out",
+            required = true,
+            paramLabel = "FILE",
+            description = "The file to write. An existing one is replaced only by a complete export.")
+    private Path out;
+
+    @Mixin
+    private DefinitionOptions definition;
+
+    @Override
+    public Integer call() {
+        return Failures.explained(() -> {
+            Path target = Files.isRegularFile(out) ? out.toRealPath() : out;
+            if (out.toString().equals("-") || (Files.exists(out) && !Files.isRegularFile(out))) {
+                throw CommandException.unusable("--out is \"" + out + "\", which is not a regular file. Name a file.");
+            } else if (backup != null && Files.exists(backup) && target.startsWith(backup.toRealPath())) {
+                throw CommandException.unusable("--out would overwrite the backup. Name another file.");
+            }
+            try (Application application = definition.load();
+                    Staging staging = Staging.beside(target)) {
+                export(application, staging, target);
+            }
+            return ExitCodes.FINE;
+        });
+    }
+
+    private void export(Application application, Staging staging, Path target) throws IOException {
+        Path source = backup != null ? backup : staging.directory().resolve("backup");
+        if (backup == null) {
+            progress("Taking a backup.");
+            takeInto(source);
+        }
+        BackupReader reader = new BackupReader(source, application, output::progress);
+        Path written = Staging.newFile(staging.directory().resolve("export"));
+        Tally tally;
+        try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(written), 64 << 10)) {
+            ExportWriter writer = new ExportWriter(application, file);
+            tally = new Tally(writer, output::progress);
+            reader.readInto(tally);
+            writer.end();
+        }
+        staging.publish(written, target);
+        output.line("Wrote %s: %s. Records: %s.", out, reader.layout().describe(), tally.text());
+        output.document(Output.object()
+                .put("file", out.toString())
+                .put("name", reader.layout().name())
+                .put("shards", reader.layout().shards())
+                .set("records", tally.json()));
+    }
+}

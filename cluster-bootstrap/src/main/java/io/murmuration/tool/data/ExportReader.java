@@ -1,0 +1,275 @@
+package io.murmuration.tool.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.murmuration.codec.ValueJson;
+import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.TimerKey;
+import io.murmuration.machine.spi.EntityRefused;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.tool.cli.CommandException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** Turns an export into items. Not thread-safe. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+final class ExportReader {
+    private final Application application;
+    private final Path file;
+    private final JsonLines lines;
+    private final Item.Cut cut;
+
+    /** The classes that have been found to fit a kind or table. */
+    private final Set<List<Object>> fitting = new HashSet<>();
+
+    static boolean recognizes(InputText in) {
+        return in.beginning
+                .stripLeading()
+                .lines()
+                .limit(1)
+                .anyMatch(line -> line.startsWith("{") && line.contains('"' + ExportFormat.TYPE + '"'));
+    }
+
+    /** Reads the lines before the data. */
+    ExportReader(Application application, InputText in) throws IOException {
+        this.application = application;
+        this.file = in.file;
+        this.lines = new JsonLines(in);
+        in.allowLongRecords();
+        try {
+            this.cut = readCut();
+        } catch (BadField | CommandException failure) {
+            throw BadField.at(file, lines.number(), failure);
+        }
+    }
+
+    Layout layout() {
+        return cut.layout();
+    }
+
+    private Item.Cut readCut() throws IOException {
+        if (!next("format").value().equals(Integer.toString(ExportFormat.VERSION))) {
+            throw new BadField(
+                    "value",
+                    "This build reads exports of version " + ExportFormat.VERSION
+                            + ". Use the build that wrote it, or a later one.");
+        }
+        ExportLine source = next("source");
+        Instant taken = Instant.ofEpochMilli(source.time("meta.taken"));
+        Layout layout =
+                new Layout(source.text("name"), (int) source.number("meta.shards", 0, ShardedGroup.SHARDS_MAX), (int)
+                        source.number("meta.replicationFactor", 1, ShardedGroup.REPLICAS_MAX));
+        List<Item.Shard> shards = new ArrayList<>();
+        while (shards.size() < layout.groups()) {
+            ExportLine shard = next("shard");
+            shard.number("shard", shards.size(), shards.size());
+            shards.add(new Item.Shard(
+                    new EntryId(Math.max(1, shard.count("meta.index")), Math.max(1, shard.count("meta.term"))),
+                    shard.time("meta.time"),
+                    shard.count("meta.elapsedMillis"),
+                    (int) shard.number("meta.version", 0, Integer.MAX_VALUE),
+                    new ManagedState.Retention(
+                            shard.number("meta.keyMillis", 0, Long.MAX_VALUE),
+                            shard.number("meta.keyBytes", 0, Long.MAX_VALUE))));
+        }
+        return new Item.Cut(layout, taken, shards);
+    }
+
+    private ExportLine next(String record) throws IOException {
+        ExportLine line = next();
+        if (!line.text("record").equals(record)) {
+            throw new BadField(
+                    "record", "It must be \"" + record + "\". Keep the first lines of an export as they are.");
+        }
+        return line;
+    }
+
+    private ExportLine next() throws IOException {
+        Map<String, String> fields = lines.next();
+        if (fields == null) {
+            throw new BadField("", "The export is truncated: it lacks the record \"end\". Copy it again.");
+        }
+        return new ExportLine(fields);
+    }
+
+    void readInto(Item.Sink sink) throws IOException {
+        sink.begin(cut);
+        try {
+            for (ExportLine line = next(); !line.text("record").equals("end"); line = next()) {
+                Item item = itemOf(line);
+                sink.accept(
+                        item instanceof Item.Cell
+                                ? 0
+                                : (int) line.number("shard", 0, cut.shards().size() - 1L),
+                        item,
+                        lines.number());
+            }
+            if (lines.next() != null) {
+                throw new BadField("", "It follows the record \"end\". Move it before that.");
+            }
+        } catch (BadField | CommandException | Codec.CodecException | EntityRefused failure) {
+            throw BadField.at(file, lines.number(), failure);
+        }
+    }
+
+    private Item itemOf(ExportLine line) {
+        return switch (line.text("record")) {
+            case "entity" -> cellOf(line, "", "");
+            case "row" -> cellOf(line, line.key("table"), line.key("name"));
+            case "state" ->
+                new Item.State(valueOf(
+                        line,
+                        stored -> application.codec.decodeState(
+                                new EncodedState(stored.serializer(), stored.manifest(), Blocks.of(stored.bytes())))));
+            case "awaited" -> new Item.Awaited(ownerOf(line), line.parsed("name", UUID::fromString));
+            case "timer" -> timerOf(line);
+            case "effect" ->
+                new Item.Effect(
+                        line.has("key") ? ownerOf(line) : null,
+                        line.text("name"),
+                        line.parsed("meta.id", UUID::fromString),
+                        line.count("meta.index"),
+                        line.time("meta.time"),
+                        line.count("meta.ageMillis"),
+                        encodedOf(line));
+            case "idempotency" ->
+                new Item.Key(
+                        line.has("key") ? ownerOf(line) : null,
+                        line.key("name"),
+                        line.parsed("meta.fingerprint", Long::parseLong),
+                        line.parsed("meta.contents", Long::parseLong),
+                        line.count("meta.index"),
+                        line.count("meta.ageMillis"),
+                        replyOf(line));
+            case "projection" ->
+                new Item.Projection(
+                        line.parsed("name", name -> {
+                            Kinds.requireName("projection", name);
+                            return name;
+                        }),
+                        line.signed("meta.count"),
+                        line.at("meta.loadsState").asBoolean(),
+                        line.at("meta.retired").asBoolean());
+            case "feed" -> new Item.FeedStart(offsetOf(line));
+            case "event" ->
+                new Item.Event(
+                        line.text("key"),
+                        offsetOf(line),
+                        line.time("meta.time"),
+                        line.count("meta.ageMillis"),
+                        encodedOf(line));
+            default -> throw new BadField("record", "An export has no such record here.");
+        };
+    }
+
+    private static FeedOffset offsetOf(ExportLine line) {
+        FeedOffset offset = line.parsed("name", FeedOffset::parse);
+        if (offset.count() < 0) {
+            throw new BadField("name", "It must be the offset of an event.");
+        }
+        return offset;
+    }
+
+    private Item.Owner ownerOf(ExportLine line) {
+        return new Item.Owner(application.kinds().named(line.text("kind")).name(), line.key("key"));
+    }
+
+    private Item cellOf(ExportLine line, String table, String row) {
+        Item.Owner owner = ownerOf(line);
+        Object value = valueOf(line, application.codec::decode);
+        if (fitting.add(List.of(owner.kind(), table, value.getClass()))) {
+            Kinds kinds = application.kinds();
+            boolean fits = table.isEmpty()
+                    ? EntityFields.mayBeOf(kinds.named(owner.kind()), value.getClass())
+                    : new CellLayout(kinds).kindOf(table).equals(owner.kind())
+                            && Objects.requireNonNull(kinds.rowTypes().get(table))
+                                    .isInstance(value);
+            if (!fits) {
+                throw new BadField("type", "It does not belong to this kind or table.");
+            }
+        }
+        return new Item.Cell(owner, table, row, value, application.codec.encodeEntity(value));
+    }
+
+    private Item timerOf(ExportLine line) {
+        String key = line.text("name");
+        Encoded command = encodedOf(line);
+        if (application.hasEntities() && (line.has("key") || !key.startsWith("//"))) {
+            Item.Owner owner = ownerOf(line);
+            Object decoded = application.decodeOrNull(command);
+            if (decoded != null && !application.kinds().apply(decoded).equals(owner.key())) {
+                throw new BadField("value", "A timer's command must be for its own entity.");
+            }
+            key = TimerKey.prefix(owner.kind(), owner.key()) + key;
+        }
+        return new Item.Timer(
+                key,
+                line.signed("meta.dueInMillis"),
+                line.has("meta.setAside") ? line.text("meta.setAside") : null,
+                command);
+    }
+
+    private Reply replyOf(ExportLine line) {
+        return switch (line.text("meta.outcome")) {
+            case "accepted" -> line.has("type") ? new Reply.Replied(encodedOf(line)) : Reply.Replied.VOID;
+            case "rejected" -> new Reply.Declined(line.text("meta.reason"), line.has("type") ? encodedOf(line) : null);
+            case "threw" -> new Reply.Aborted(Reply.Aborted.Cause.FOLD_THREW, line.text("meta.reason"));
+            case "reply lost" -> new Reply.Unencodable(line.text("meta.reason"));
+            default -> throw new BadField("meta.outcome", "It is not an outcome.");
+        };
+    }
+
+    private Encoded encodedOf(ExportLine line) {
+        return line.has("meta.stored")
+                ? storedOf(line)
+                : application.json.encode(valueOf(line, application.codec::decode), line.text("type"));
+    }
+
+    private Object valueOf(ExportLine line, Function<Encoded, Object> decoder) {
+        if (line.has("meta.stored")) {
+            return decoder.apply(storedOf(line));
+        }
+        Map<String, Integer> tags = new HashMap<>();
+        line.at("meta.tags").forEachEntry((pointer, tag) -> tags.put(pointer, tag.asInt()));
+        try {
+            return application.json.read(
+                    new ValueJson.Text(line.text("type"), line.value().getBytes(UTF_8), tags));
+        } catch (IOException invalid) {
+            throw BadField.of(invalid, name -> name.isEmpty() ? "value" : "value." + name);
+        }
+    }
+
+    /** An edit of the value must not be ignored. */
+    private static Encoded storedOf(ExportLine line) {
+        if (!ExportFormat.checksumOf(line.value()).equals(line.text("meta.stored.of"))) {
+            throw new BadField(
+                    "value",
+                    "It was changed, but JSON cannot express this value exactly, so meta.stored has its"
+                            + " bytes. Undo the change, or remove meta.stored.");
+        }
+        return new Encoded(
+                (int) line.number("meta.stored.serializer", Integer.MIN_VALUE, Integer.MAX_VALUE),
+                line.text("meta.stored.manifest"),
+                line.parsed("meta.stored.bytes", Base64.getDecoder()::decode));
+    }
+}

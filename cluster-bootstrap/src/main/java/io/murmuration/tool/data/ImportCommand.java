@@ -1,0 +1,199 @@
+package io.murmuration.tool.data;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.Kind;
+import io.murmuration.tool.cli.CommandException;
+import io.murmuration.tool.cli.ExitCodes;
+import io.murmuration.tool.cli.Output;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code murmuration import} command. */
+@Command(
+        name = "import",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Builds the backup of a new group or service from an export, or from CSV or JSON Lines"
+                + " with one entity a line. Start from it with restore.")
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+public final class ImportCommand implements Callable<Integer> {
+    /** An origin is the number of a file, and in the bits below that of a line. */
+    private static final int LINE_BITS = 40;
+
+    @Parameters(
+            paramLabel = "[KIND=]FILE",
+            arity = "1..*",
+            description =
+                    "One export, or any number of plain files. Without KIND, a file has entities of the first kind.")
+    private List<String> inputs;
+
+    @Option(
+            names = "--out",
+            required = true,
+            paramLabel = "PATH",
+            description = "The backup to create, which must not exist.")
+    private Path out;
+
+    @Mixin
+    private DefinitionOptions definition;
+
+    @Mixin
+    private ColumnOptions columns;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "That of the group or service. Default: the definition's, or else the export's.")
+    private @Nullable String name;
+
+    @Option(names = "--shards", paramLabel = "N", description = "The number of shards, with the same default.")
+    private @Nullable Integer shards;
+
+    @Mixin
+    private Output output;
+
+    private final List<EntityColumns> read = new ArrayList<>();
+
+    @Override
+    public Integer call() {
+        return Failures.explained(() -> {
+            if (Files.exists(out, LinkOption.NOFOLLOW_LINKS) || out.toString().equals("-")) {
+                throw CommandException.unusable("--out must name a path that does not exist, but is " + out
+                        + ". Delete that, or name another.");
+            } else if (columns.keys.size() > 1 && columns.keys.size() != inputs.size()) {
+                throw CommandException.unusable(
+                        "--key takes one column for all files, or one for each. Combine several columns"
+                                + " in your query.");
+            }
+            try (Application application = definition.load();
+                    InputText first = open(0);
+                    Staging staging = Staging.beside(out)) {
+                build(application, first, staging);
+            }
+            return ExitCodes.FINE;
+        });
+    }
+
+    private String kindOf(int input) {
+        String text = inputs.get(input);
+        return text.matches("[\\w-]+=.+") && !Files.exists(Path.of(text)) ? text.substring(0, text.indexOf('=')) : "";
+    }
+
+    private Path fileOf(int input) {
+        return Path.of(inputs.get(input)
+                .substring(kindOf(input).isEmpty() ? 0 : kindOf(input).length() + 1));
+    }
+
+    private InputText open(int input) throws IOException {
+        return new InputText(fileOf(input), columns.encoding);
+    }
+
+    private String describe(long origin) {
+        int input = (int) (origin >> LINE_BITS);
+        return BadField.place(
+                fileOf(input),
+                origin & ((1L << LINE_BITS) - 1),
+                read.isEmpty() ? "key" : read.get(input).keyColumn());
+    }
+
+    private void build(Application application, InputText first, Staging staging) throws IOException {
+        ExportReader export = inputs.size() == 1 && kindOf(0).isEmpty() && ExportReader.recognizes(first)
+                ? new ExportReader(application, first)
+                : null;
+        Layout layout =
+                layoutOf(application.layout() != null || export == null ? application.layout() : export.layout());
+        Path built = staging.directory().resolve("backup");
+        try (BackupBuilder builder = new BackupBuilder(
+                application,
+                new BackupBuilder.Plan(
+                        layout,
+                        UUID.randomUUID().toString(),
+                        staging.directory(),
+                        BackupBuilder.HEAP_BYTES,
+                        this::describe,
+                        output::progress))) {
+            Tally tally = new Tally(builder, output::progress);
+            if (export != null) {
+                export.readInto(tally);
+            } else {
+                readPlain(application, layout, first, tally);
+            }
+            List<String> warnings = builder.writeTo(built);
+            staging.publish(built, out);
+            report(layout, tally, warnings);
+        }
+    }
+
+    private Layout layoutOf(@Nullable Layout known) {
+        if (known == null && name == null) {
+            throw CommandException.unusable(
+                    "A StateMachine has no name. Name a ShardedGroup or Group in --definition, or pass"
+                            + " --name, and for a service --shards.");
+        }
+        Layout base = known != null ? known : new Layout(Objects.requireNonNull(name), 0, Layout.DEFAULT_REPLICAS);
+        return new Layout(
+                name != null ? name : base.name(),
+                shards != null ? Layout.requireShards(shards) : base.shards(),
+                base.replicationFactor());
+    }
+
+    private void readPlain(Application application, Layout layout, InputText first, Item.Sink sink) throws IOException {
+        MachineOptions options = application.machine.options();
+        List<Kind> kinds = application.kinds().all();
+        Item.Shard start = new Item.Shard(new EntryId(1, 1), 0, 0, options.version(), ManagedState.Retention.INITIAL);
+        sink.begin(new Item.Cut(layout, Instant.now(), Collections.nCopies(layout.groups(), start)));
+        for (int input = 0; input < inputs.size(); input++) {
+            String wanted = kindOf(input);
+            Kind kind = kinds.stream()
+                    .filter(each -> each.name().equals(wanted))
+                    .findFirst()
+                    .orElseThrow(() -> CommandException.unusable(
+                            "There is no kind " + wanted + ". The first has no name, and the others are "
+                                    + kinds.stream().skip(1).map(Kind::name).toList() + "."));
+            read.add(new EntityColumns(
+                    application,
+                    kind,
+                    columns.keys.isEmpty() ? null : columns.keys.get(input % columns.keys.size()),
+                    columns));
+            try (InputText in = input == 0 ? first : open(input)) {
+                if (ExportReader.recognizes(in)) {
+                    throw CommandException.unusable(in.file + " is an export. Import it alone, and without a kind.");
+                } else if (JsonEntities.recognizes(in)) {
+                    JsonEntities.read(in, read.get(input), sink, (long) input << LINE_BITS);
+                } else {
+                    CsvEntities.read(in, read.get(input), sink, (long) input << LINE_BITS);
+                }
+            }
+        }
+    }
+
+    private void report(Layout layout, Tally tally, List<String> warnings) {
+        output.line("Wrote %s: %s. Records: %s.", out, layout.describe(), tally.text());
+        output.line("On each member, run: murmuration restore %s --data-dir DIR --node NAME --members LIST", out);
+        ObjectNode result = Output.object()
+                .put("backup", out.toString())
+                .put("name", layout.name())
+                .put("shards", layout.shards())
+                .set("records", tally.json());
+        warnings.forEach(result.putArray("warnings")::add);
+        warnings.forEach(warning -> output.progress("Warning: " + warning));
+        output.document(result);
+    }
+}

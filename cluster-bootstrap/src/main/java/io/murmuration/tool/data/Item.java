@@ -1,0 +1,79 @@
+package io.murmuration.tool.data;
+
+import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.internal.CellKeys;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One piece of a group's data, in a form that does not depend on the number of shards. Times are relative to its
+ * shard's.
+ */
+sealed interface Item {
+    /** Receives all data of a group or service. */
+    interface Sink {
+        /** Comes first. */
+        void begin(Cut cut) throws IOException;
+
+        /** {@code origin} says where the item was read, for an error that shows only later. */
+        void accept(int shard, Item item, long origin) throws IOException;
+    }
+
+    /** Where and when the data was taken. */
+    record Cut(Layout layout, Instant taken, List<Shard> shards) {}
+
+    /** What a shard's log continues from. */
+    record Shard(EntryId last, long timeMillis, long elapsedMillis, int version, ManagedState.Retention retention) {}
+
+    /** An entity. The first kind has an empty name. */
+    record Owner(String kind, String key) {
+        static @Nullable Owner of(byte[] cell) {
+            if (cell.length == 0) {
+                return null;
+            }
+            List<String> names = CellKeys.namesOf(cell);
+            return new Owner(names.get(0), names.get(1));
+        }
+
+        static byte[] cellOf(@Nullable Owner owner) {
+            return owner == null ? new byte[0] : CellKeys.entity(owner.kind, owner.key);
+        }
+    }
+
+    /** The state of a machine without entities. */
+    record State(Object value) implements Item {}
+
+    /** An entity, or unless the table is empty one of its rows. */
+    record Cell(Owner owner, String table, String row, Object value, Encoded stored) implements Item {}
+
+    /** An entity awaits the answer to a request. */
+    record Awaited(Owner owner, UUID request) implements Item {}
+
+    /** A timer under its stored key, and why it is set aside. */
+    record Timer(String key, long dueInMillis, @Nullable String setAside, Encoded command) implements Item {}
+
+    /** An effect, or a command in flight without its envelope. */
+    record Effect(
+            @Nullable Owner owner, String queue, UUID id, long index, long timeMillis, long ageMillis, Encoded value)
+            implements Item {}
+
+    /** One use of an idempotency key. */
+    record Key(
+            @Nullable Owner owner, String key, long fingerprint, long contents, long index, long ageMillis, Reply reply)
+            implements Item {}
+
+    /** The offset before a feed's oldest event. */
+    record FeedStart(FeedOffset offset) implements Item {}
+
+    record Event(String key, FeedOffset offset, long timeMillis, long ageMillis, Encoded value) implements Item {}
+
+    /** A projection, with the number of events that it has had, and whether the state can replace the others. */
+    record Projection(String name, long count, boolean loadsState, boolean retired) implements Item {}
+}

@@ -1,0 +1,336 @@
+package io.murmuration.tool.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.core.apply.feed.FeedQuery;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.tool.cli.CommandException;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.pcollections.TreePMap;
+
+/** Moves running services, with commands in flight and lost acknowledgements, and lets them continue. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi
+final class DataMoveTest {
+    private static final List<String> PURSES =
+            List.of("ann", "a/b%2F", "\u0000\u0001", "😀\"\n", "sha256:", "x".repeat(256), "bob", "eve");
+    private static final Application APPLICATION =
+            Application.start(Purses.machine(), DataMoveTest.class.getClassLoader());
+
+    @TempDir
+    Path folder;
+
+    private int files;
+
+    @AfterAll
+    static void stop() {
+        APPLICATION.close();
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Long.getLong("seeds", 6));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void exportsAndReshardingsPreserveTheState(long seed) throws IOException {
+        Random random = new Random(seed);
+        int first = random.nextInt(5);
+        FoldedService service = new FoldedService(APPLICATION, layout(first), random);
+        Map<Purses.Pay, String> payments = new LinkedHashMap<>();
+        List<String> refunds = new ArrayList<>();
+        for (int count : new int[] {first, 1 + random.nextInt(12), first}) {
+            work(service, random, payments, refunds);
+            // Its rows are hidden, but not swept before the backup.
+            int junk = service.shardOf("junk");
+            service.ask(junk, null, new Purses.Scribble("junk", 300));
+            service.ask(junk, null, new Purses.Scribble("junk", 0));
+            Path backup = service.backUp(next());
+            Map<String, String> cells = service.cells();
+            Map<String, Long> timers = timers(service);
+            assertThat(cells.keySet().removeIf(key -> key.contains("junk"))).isTrue();
+
+            Path moved = move(APPLICATION, backup, layout(count), random.nextBoolean());
+            if (count == service.layout.shards()) {
+                assertThat(Files.readAllLines(export(APPLICATION, moved)))
+                        .containsExactlyInAnyOrderElementsOf(Files.readAllLines(export(APPLICATION, backup)));
+            }
+            service = new FoldedService(APPLICATION, layout(count), random).restore(moved);
+            assertThat(service.cells()).isEqualTo(cells);
+            assertThat(timers(service)).isEqualTo(timers);
+            for (var paid : payments.entrySet()) {
+                assertThat(service.ask(service.shardOf(paid.getKey().purse()), paid.getValue(), paid.getKey()))
+                        .isEqualTo(List.of(paid.getKey().cents()));
+            }
+        }
+        settle(service, random);
+        for (String purse : PURSES) {
+            List<Long> paid = payments.keySet().stream()
+                    .filter(pay -> pay.purse().equals(purse))
+                    .map(Purses.Pay::cents)
+                    .toList();
+            assertThat(entities(service, purse).findOrInitial(purse))
+                    .isEqualTo(new Purses.Purse(
+                            Collections.frequency(refunds, purse)
+                                    - paid.stream().mapToLong(cents -> cents).sum(),
+                            paid.size()));
+            String shop = "shop" + PURSES.indexOf(purse);
+            assertThat(entities(service, shop)
+                            .kind("tills", Purses.Till.class)
+                            .find(shop)
+                            .map(Purses.Till::takings)
+                            .orElse(List.of()))
+                    .isEqualTo(paid);
+        }
+    }
+
+    private static EntityState<?> entities(FoldedService service, String key) {
+        return EntityState.in(service.shards.get(service.shardOf(key)).state());
+    }
+
+    private static void work(
+            FoldedService service, Random random, Map<Purses.Pay, String> payments, List<String> refunds) {
+        for (int step = 0; step < 100; step++) {
+            String purse = PURSES.get(random.nextInt(PURSES.size()));
+            int shard = random.nextInt(service.shards.size());
+            switch (random.nextInt(6)) {
+                case 0, 1 -> {
+                    // Different shards often use the same key.
+                    String key = "k" + random.nextInt(40);
+                    var pay = new Purses.Pay(
+                            purse,
+                            "shop" + PURSES.indexOf(purse),
+                            (1L << 54) + payments.size(),
+                            random.nextBoolean() ? "é" : "\\\t");
+                    if (service.ask(service.shardOf(purse), key, pay) instanceof List) {
+                        payments.put(pay, key);
+                    }
+                }
+                case 2 -> {
+                    service.ask(
+                            service.shardOf(purse),
+                            null,
+                            new Purses.Later(purse, "t/" + refunds.size(), random.nextInt(9_000)));
+                    refunds.add(purse);
+                }
+                case 3 -> {
+                    service.tick(shard);
+                    service.pass(shard, random.nextInt(1_000));
+                }
+                default -> service.deliver(shard, random, random.nextBoolean());
+            }
+        }
+    }
+
+    private static void settle(FoldedService service, Random random) {
+        for (boolean busy = true; busy; ) {
+            busy = false;
+            for (int shard = 0; shard < service.shards.size(); shard++) {
+                service.pass(shard, 9_000);
+                service.tick(shard);
+                busy |= service.deliver(shard, random, true);
+            }
+        }
+        service.shards.forEach(state -> assertThat(
+                        state.managed().effects.bytes() + state.managed().timers.count())
+                .isZero());
+    }
+
+    private static Map<String, Long> timers(FoldedService service) {
+        Map<String, Long> delays = new TreeMap<>();
+        service.shards.forEach(state -> state.managed()
+                .timers
+                .copy()
+                .forEach(timer ->
+                        delays.put(timer.key(), timer.dueMillis() - state.time().elapsedMillis())));
+        delays.remove("//sweep");
+        return delays;
+    }
+
+    sealed interface Shape {}
+
+    record Dot(double x) implements Shape {}
+
+    record Odd(
+            Map<Dot, Set<String>> byDot,
+            List<Shape> shapes,
+            BigDecimal price,
+            String text,
+            UUID id,
+            BitSet bits,
+            Optional<Instant> at,
+            TreePMap<Long, Float> tree,
+            Duration time) {}
+
+    record Store(Odd odd) implements Command<String> {}
+
+    @Test
+    void aPlainStateKeepsWhatJsonDoesNotShow() throws IOException {
+        Set<String> reversed = new TreeSet<>(Comparator.reverseOrder());
+        reversed.addAll(List.of("a", "b"));
+        Odd odd = new Odd(
+                Map.of(new Dot(-0.0), reversed),
+                List.of(new Dot(Double.NaN)),
+                new BigDecimal("1.200"),
+                "\uD800",
+                new UUID(1, 2),
+                BitSet.valueOf(new long[] {5}),
+                Optional.of(Instant.ofEpochSecond(1, 1)),
+                TreePMap.singleton(Long.MIN_VALUE, 0.1f),
+                Duration.ofNanos(-1));
+        Odd empty = new Odd(
+                Map.of(),
+                List.of(),
+                BigDecimal.ONE,
+                "",
+                new UUID(0, 0),
+                new BitSet(),
+                Optional.empty(),
+                TreePMap.empty(),
+                Duration.ZERO);
+        try (Application plain = Application.start(
+                StateMachine.startingFrom(empty)
+                        .on(
+                                Store.class,
+                                (state, store, meta) -> Applied.of(store.odd(), "done")
+                                        .schedule("again", Duration.ofHours(1), store)
+                                        .emit("out", new Dot(1))
+                                        .publish(new Dot(2)))
+                        .emitting(Dot.class)
+                        .publishing(Dot.class, Duration.ofDays(1), 1 << 20)
+                        .covering(Store.class),
+                getClass().getClassLoader())) {
+            FoldedService before = new FoldedService(plain, layout(0), new Random(1));
+            before.ask(0, "key", new Store(odd));
+            Path backup = before.backUp(next());
+
+            AppliedState<?> after = new FoldedService(plain, layout(0), new Random(2))
+                    .restore(move(plain, backup, layout(0), true))
+                    .shards
+                    .get(0);
+
+            assertThat(plain.codec.encode(after.state())).isEqualTo(plain.codec.encode(odd));
+            assertThat(after.managed().copy())
+                    .isEqualTo(before.shards.get(0).managed().copy());
+            assertThat(after.feed().end()).isEqualTo(before.shards.get(0).feed().end());
+            assertThat(export(plain, backup)).content().doesNotContain("stored");
+        }
+    }
+
+    @Test
+    void refusesAnExportThatIsTruncatedOrWronglyEdited() throws IOException {
+        FoldedService service = new FoldedService(APPLICATION, layout(2), new Random(1));
+        service.ask(service.shardOf("ann"), null, new Purses.Pay("ann", "shop", 7, ""));
+        String text = Files.readString(export(APPLICATION, service.backUp(next())));
+        String lagging = "{\"record\":\"projection\",\"shard\":" + service.shardOf("ann")
+                + ",\"name\":\"sales\",\"meta\":{\"count\":0}}\n";
+        Map.of(
+                        text.replaceFirst(".*\"end\".*", ""),
+                        "truncated",
+                        text.replaceFirst(".*\"entity\".*", ""),
+                        "The entity ann of this row is missing",
+                        text.replaceFirst(".*\"entity\".*\n", "$0$0"),
+                        "\"ann\" is repeated",
+                        text.replace("-7", "-7.5"),
+                        "line 5, field value.cents",
+                        text.replaceFirst(".*\"feed\".*", lagging + "$0"),
+                        "sales has not had all events")
+                .forEach((edited, why) -> assertThatThrownBy(
+                                () -> importAs(APPLICATION, Files.writeString(next(), edited), layout(3)))
+                        .isInstanceOf(CommandException.class)
+                        .hasMessageContaining(why));
+
+        Path caughtUp =
+                Files.writeString(next(), text.replaceFirst(".*\"feed\".*", lagging.replace("0}}", "1}}") + "$0"));
+        for (AppliedState<?> shard : new FoldedService(APPLICATION, layout(3), new Random(2))
+                .restore(importAs(APPLICATION, caughtUp, layout(3)))
+                .shards) {
+            assertThat(shard.feed().view("sales", true, 0).projections())
+                    .singleElement()
+                    .matches(lag -> lag.projection().isRetired());
+            assertThat(shard.feed()
+                            .read(new FeedQuery.ReadEvents(FeedOffset.START, 1))
+                            .presence())
+                    .isEqualTo(FeedQuery.Presence.TRIMMED);
+        }
+    }
+
+    private static Layout layout(int shards) {
+        return new Layout("purses", shards, 3);
+    }
+
+    private Path next() {
+        return folder.resolve("f" + files++);
+    }
+
+    private Path export(Application application, Path backup) throws IOException {
+        Path file = next();
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+            ExportWriter writer = new ExportWriter(application, out);
+            new BackupReader(backup, application, line -> {}).readInto(writer);
+            writer.end();
+        }
+        return file;
+    }
+
+    /** Its heap is so small that every sort merges many runs. */
+    private BackupBuilder builder(Application application, Layout layout) throws IOException {
+        return new BackupBuilder(
+                application,
+                new BackupBuilder.Plan(layout, "seed" + files, folder, 4_000, line -> "line " + line, line -> {}));
+    }
+
+    private Path importAs(Application application, Path export, Layout layout) throws IOException {
+        Path out = next();
+        try (BackupBuilder builder = builder(application, layout);
+                InputText in = new InputText(export, UTF_8)) {
+            new ExportReader(application, in).readInto(builder);
+            builder.writeTo(out);
+        }
+        return out;
+    }
+
+    private Path move(Application application, Path backup, Layout layout, boolean asJson) throws IOException {
+        if (asJson) {
+            return importAs(application, export(application, backup), layout);
+        }
+        Path out = next();
+        try (BackupBuilder builder = builder(application, layout)) {
+            new BackupReader(backup, application, line -> {}).readInto(builder);
+            builder.writeTo(out);
+        }
+        return out;
+    }
+}

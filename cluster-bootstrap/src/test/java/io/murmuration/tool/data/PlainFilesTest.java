@@ -1,0 +1,200 @@
+package io.murmuration.tool.data;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.tool.cli.CommandException;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class PlainFilesTest {
+    enum Tier {
+        BASIC,
+        GOLD
+    }
+
+    record Person(
+            String fullName,
+            long cents,
+            boolean active,
+            Optional<String> note,
+            Instant since,
+            Tier tier,
+            List<String> tags,
+            BigDecimal rate) {}
+
+    record Touch(String person) implements Command<Void> {}
+
+    private static final Application APPLICATION = Application.start(
+            Entities.startingFrom(
+                            new Person(
+                                    "",
+                                    5,
+                                    false,
+                                    Optional.empty(),
+                                    Instant.EPOCH,
+                                    Tier.BASIC,
+                                    List.of(),
+                                    BigDecimal.ONE),
+                            Touch.class,
+                            Touch::person)
+                    .on(Touch.class, (person, touch, meta) -> Applied.of(person))
+                    .build(),
+            PlainFilesTest.class.getClassLoader());
+
+    private static final String CSV = """
+            id,full_name,cents,active,note,since,tier,tags,rate
+            007,"Zoë ""Z""\",1200,t,,2030-01-31 12:00:00.5+01,gold,{a},9.50
+            """;
+    private static final String JSON = """
+            {"ID":"007","fullName":"Zoë \\"Z\\"","cents":1200,"active":true,"note":null,\
+            "since":"2030-01-31T11:00:00.5Z","tier":"GOLD","tags":["a"],"rate":9.50}
+            """;
+    private static final Person ZOE = new Person(
+            "Zoë \"Z\"",
+            1200,
+            true,
+            Optional.empty(),
+            Instant.parse("2030-01-31T11:00:00.5Z"),
+            Tier.GOLD,
+            List.of("a"),
+            new BigDecimal("9.50"));
+
+    private final ColumnOptions options = new ColumnOptions();
+
+    @TempDir
+    Path folder;
+
+    @AfterAll
+    static void stop() {
+        APPLICATION.close();
+    }
+
+    @Test
+    void theDialectMakesNoDifference() throws IOException {
+        for (String separator : List.of(",", ";", "\t", "|")) {
+            for (String end : List.of("\n", "\r\n", "\r")) {
+                for (String title : List.of("", "\uFEFF", "\uFEFFOur \"best\" customers,,\n\n", "sep=,\n")) {
+                    String text =
+                            title + CSV.replace("id,full_name", "ID,Full Name").replace("\n", "\n,,,\n\n");
+                    assertThat(read(text.replace(",", separator).replace("\n", end)))
+                            .isEqualTo(Map.of("007", ZOE));
+                }
+            }
+        }
+        assertThat(read(CSV.getBytes(StandardCharsets.UTF_16))).isEqualTo(Map.of("007", ZOE));
+        assertThat(read("\uFEFF\r\n" + JSON + "\r\n")).isEqualTo(Map.of("007", ZOE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1200.0", "1.200E+03", "\"1200\"", " 1200"})
+    void readsAWholeNumberExactly(String cents) throws IOException {
+        assertThat(read(CSV.replace("1200", cents))).containsValue(ZOE);
+        assertThat(read(JSON.replace("1200", cents))).containsValue(ZOE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "1.200",
+                "12.000",
+                "12.00",
+                "12.5",
+                "1.2E+3",
+                "1.2345678901234568E+16",
+                "9223372036854775808",
+                "1e999",
+                "\"1,200\"",
+                "\"$12\"",
+                "\"\"",
+                "null",
+                "[1]"
+            })
+    void refusesAnAmbiguousNumber(String cents) {
+        refused(CSV.replace("1200", cents), "line 2, field cents");
+        refused(JSON.replace("1200", cents), "line 1, field cents");
+    }
+
+    @Test
+    void namesTheLineAndTheField() {
+        refused(
+                "Title\n" + CSV.replace("Zoë", "Z\no") + "\n8,a,1,maybe,,2030-01-31 12:00:00+01,gold,{},1",
+                "line 6, field active");
+        refused(CSV.replace("+01", ""), "line 2, field since");
+        refused(CSV.replace("gold", "1"), "line 2, field tier");
+        refused(CSV.replace("007", ""), "line 2, field id");
+        refused(CSV.replace("007", "7.0"), "line 2, field id");
+        refused(CSV.replace("9.50", "9,50"), "line 2, field 10");
+        refused(CSV.replace(",9.50", ""), "line 2, field rate");
+        refused(CSV.replace(",", ";").replace("9.50", "9.500"), "line 2, field rate");
+        refused(CSV.replace("cents", "cent"), "line 1, field cent");
+        refused(CSV + "8,\"open\n", "line 3: A quote");
+        refused(CSV.substring(CSV.indexOf("007")), "has no header");
+        refused(JSON + "{\"id\":1,\"id\":2}", "line 2: It is not valid JSON");
+        assertThatThrownBy(() -> read(CSV.getBytes(ISO_8859_1)))
+                .hasMessageContaining("line 2, field full_name: It is not valid UTF-8");
+    }
+
+    @Test
+    void optionsIgnoreAColumnAndFillAField() throws IOException {
+        options.ignored.add("other");
+        options.initial.add("cents");
+        Person read = (Person) read(CSV.replace("cents", "Other")
+                        .replace("t,,", "t,\"\",")
+                        .replace("{a}", "\"{a,\"\"b,\\\"\"c\"\"}\""))
+                .get("007");
+        assertThat(List.of(read.cents(), read.note(), read.tags()))
+                .isEqualTo(List.of(5L, Optional.of(""), List.of("a", "b,\"c")));
+    }
+
+    private void refused(String text, String why) {
+        assertThatThrownBy(() -> read(text))
+                .isInstanceOf(CommandException.class)
+                .hasMessageContaining(why);
+    }
+
+    private Map<String, Object> read(String text) throws IOException {
+        return read(text.getBytes(UTF_8));
+    }
+
+    private Map<String, Object> read(byte[] bytes) throws IOException {
+        Map<String, Object> all = new HashMap<>();
+        Item.Sink sink = new Item.Sink() {
+            @Override
+            public void begin(Item.Cut cut) {}
+
+            @Override
+            public void accept(int shard, Item item, long origin) {
+                all.put(((Item.Cell) item).owner().key(), ((Item.Cell) item).value());
+            }
+        };
+        EntityColumns columns =
+                new EntityColumns(APPLICATION, APPLICATION.kinds().named(""), null, options);
+        try (InputText in = new InputText(Files.write(folder.resolve("input"), bytes), UTF_8)) {
+            if (JsonEntities.recognizes(in)) {
+                JsonEntities.read(in, columns, sink, 0);
+            } else {
+                CsvEntities.read(in, columns, sink, 0);
+            }
+        }
+        return all;
+    }
+}
