@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -207,18 +209,18 @@ public final class SnapshotFolder {
         requireUsable();
         List<Long> doomed = matching(persistenceId, range);
         for (long sequenceNr : doomed) {
+            Long timestamp = forget(persistenceId, sequenceNr);
             try {
-                disk.delete(pathOf(persistenceId, sequenceNr));
-            } catch (IOException failure) {
-                // An overlapping deletion may have been first.
-                if (disk.list(folder)
-                        .contains(
-                                String.valueOf(pathOf(persistenceId, sequenceNr).getFileName()))) {
-                    throw failure;
+                if (timestamp != null) {
+                    disk.delete(pathOf(persistenceId, sequenceNr));
                 }
+            } catch (NoSuchFileException gone) {
+                // That is the wanted result.
+            } catch (IOException failure) {
+                // Otherwise the next deletion would succeed, although the file is still there.
+                put(persistenceId, sequenceNr, Objects.requireNonNull(timestamp));
+                throw failure;
             }
-            // Only now, so that no later deletion succeeds while the file is still there.
-            forget(persistenceId, sequenceNr);
         }
         if (!doomed.isEmpty()) {
             force(() -> disk.forceFolder(folder), folder);
@@ -263,16 +265,14 @@ public final class SnapshotFolder {
         timestamps.computeIfAbsent(persistenceId, any -> new TreeMap<>()).put(sequenceNr, timestamp);
     }
 
-    /** Returns whether the snapshot was known, so that only one of two concurrent deletions deletes the file. */
-    private synchronized boolean forget(String persistenceId, long sequenceNr) {
+    /** Returns its timestamp if it was known, so that only one of two concurrent deletions deletes the file. */
+    private synchronized @Nullable Long forget(String persistenceId, long sequenceNr) {
         NavigableMap<Long, Long> known = timestamps.get(persistenceId);
-        if (known == null || known.remove(sequenceNr) == null) {
-            return false;
-        }
-        if (known.isEmpty()) {
+        Long timestamp = known == null ? null : known.remove(sequenceNr);
+        if (known != null && known.isEmpty()) {
             timestamps.remove(persistenceId);
         }
-        return true;
+        return timestamp;
     }
 
     /** The sequence numbers of a range from the newest to the oldest. */

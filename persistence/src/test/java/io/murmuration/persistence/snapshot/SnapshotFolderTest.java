@@ -248,6 +248,25 @@ final class SnapshotFolderTest {
     }
 
     @Test
+    void aFailedDeletionIsRepeatedByTheNext() throws Exception {
+        AtomicBoolean first = new AtomicBoolean(true);
+        InvocationHandler failing = (proxy, method, arguments) -> {
+            if (method.getName().equals("delete") && first.getAndSet(false)) {
+                throw new IOException("busy");
+            }
+            return method.invoke(disk, arguments);
+        };
+        SnapshotFolder folder =
+                open((Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, failing));
+        folder.save(snapshot(1, "-state"));
+
+        assertThatThrownBy(() -> folder.delete(ID, SnapshotRange.upTo(9))).hasMessage("busy");
+        folder.delete(ID, SnapshotRange.upTo(9));
+
+        assertThat(disk.files()).isEmpty();
+    }
+
+    @Test
     void deletionsMayOverlap() throws Exception {
         AtomicReference<SnapshotFolder> folder = new AtomicReference<>();
         AtomicBoolean first = new AtomicBoolean(true);
