@@ -7,10 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedQuery;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.EntityState;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.tool.cli.CommandException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -246,6 +252,70 @@ final class DataMoveTest {
                     .isEqualTo(before.shards.get(0).managed().copy());
             assertThat(after.feed().end()).isEqualTo(before.shards.get(0).feed().end());
             assertThat(export(plain, backup)).content().doesNotContain("stored");
+        }
+    }
+
+    record Total(BigDecimal sum) {}
+
+    record Add(String key, BigDecimal amount, Optional<String> also) implements Command<Long> {
+        static Applied<Total, Long> fold(Total total, Add add, Meta meta) {
+            var result = Applied.of(new Total(total.sum().add(add.amount()).stripTrailingZeros()), meta.index());
+            return add.also()
+                    .map(to -> result.emit(to, new Add(to, add.amount(), Optional.empty())))
+                    .orElse(result);
+        }
+    }
+
+    @Test
+    void dataFromBeforeLevelSixIsReshardedOnceItsCommandsAreDelivered() throws IOException {
+        try (Application old = Application.start(
+                Entities.startingFrom(new Total(BigDecimal.ZERO), Add.class, Add::key)
+                        .on(Add.class, Add::fold)
+                        .emitting(Add.class)
+                        .build(),
+                getClass().getClassLoader())) {
+            FoldedService before = new FoldedService(old, layout(2), new Random(1), FeatureLevel.PENDING_WORK);
+            Add add = new Add("a", BigDecimal.TEN, Optional.of("b"));
+            Object reply = before.ask(before.shardOf("a"), "key", add);
+            assertThatThrownBy(() -> move(old, before.backUp(next()), layout(5), false))
+                    .hasMessageContaining("Wait until it is delivered");
+            settle(before, new Random(1));
+
+            Path there = move(old, before.backUp(next()), layout(5), true);
+            FoldedService after = new FoldedService(old, layout(5), new Random(2)).restore(there);
+
+            assertThat(after.ask(after.shardOf("a"), "key", add)).isEqualTo(reply);
+            assertThat(after.cells()).isEqualTo(before.cells()).hasSize(2);
+            assertThat(export(old, move(old, there, layout(1), false)))
+                    .content()
+                    .containsOnlyOnce("idempotency");
+        }
+    }
+
+    @Test
+    void plainShardsKeepTheirCommandsAndAValueThatJsonWouldChange() throws IOException {
+        BigDecimal huge = new BigDecimal("1E+2000");
+        var machine = StateMachine.startingFrom(new Total(BigDecimal.ZERO))
+                .on(Add.class, Add::fold)
+                .emitting(Add.class)
+                .covering(Add.class);
+        try (Application plain = Application.start(
+                ShardedGroup.of("purses", machine, Add.class, Add::key, ShardSettings.ofShards(2)),
+                getClass().getClassLoader())) {
+            FoldedService before = new FoldedService(plain, layout(2), new Random(1));
+            before.ask(1 - before.shardOf("b"), null, new Add("a", huge, Optional.of("b")));
+            Path backup = before.backUp(next());
+
+            FoldedService after =
+                    new FoldedService(plain, layout(2), new Random(2)).restore(move(plain, backup, layout(2), true));
+            settle(after, new Random(1));
+
+            assertThat(after.shards)
+                    .allMatch(shard -> ((ShardState<?>) shard.state()).content().equals(new Total(huge)));
+            assertThatThrownBy(() -> move(plain, backup, layout(3), false)).hasMessageContaining("Only entities");
+            Path edited = Files.writeString(
+                    next(), Files.readString(export(plain, backup)).replace("1E+2000", "1"));
+            assertThatThrownBy(() -> importAs(plain, edited, layout(2))).hasMessageContaining("It was changed");
         }
     }
 

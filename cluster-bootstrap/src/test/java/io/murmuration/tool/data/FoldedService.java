@@ -53,6 +53,10 @@ final class FoldedService {
     private final long[] clocks;
 
     FoldedService(Application application, Layout layout, Random random) {
+        this(application, layout, random, FeatureLevel.LATEST);
+    }
+
+    FoldedService(Application application, Layout layout, Random random, int level) {
         this.application = application;
         this.layout = layout;
         this.codec = application.codecOf(layout);
@@ -61,15 +65,15 @@ final class FoldedService {
             StateMachine<?> machine = layout.isSharded()
                     ? ShardGroups.machinesOf(application.service(layout)).apply(shard)
                     : application.machine;
-            shards.add(start(machine, new UUID(random.nextLong(), 1)));
+            shards.add(start(machine, new UUID(random.nextLong(), 1), level));
             fold(shard, new Payload.NoOp());
         }
     }
 
-    private <S> AppliedState<S> start(StateMachine<S> machine, UUID id) {
+    private <S> AppliedState<S> start(StateMachine<S> machine, UUID id, int level) {
         return new AppliedState<>(
                 new Blueprint<>("g", new Peer("n1", id), machine, codec, MachineSettings.DEFAULT).withId(id),
-                Members.NONE.withFeatureLevel(FeatureLevel.LATEST),
+                Members.NONE.withFeatureLevel(level),
                 machine.initial());
     }
 
