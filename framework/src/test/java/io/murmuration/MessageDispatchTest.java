@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.NodeRpc;
 import io.murmuration.core.model.Rpc;
 import java.util.Arrays;
@@ -34,6 +35,8 @@ final class MessageDispatchTest {
     private static String receiverOf(Class<?> type) {
         if (type == LogRpc.AppendEntries.class) {
             return "core.log.ReplicatedLog";
+        } else if (type == MachineRpc.PurgeReport.class) {
+            return "actor.gateway.GatewayPurges";
         }
         return switch (type.getEnclosingClass().getSimpleName()) {
             case "LogRpc" -> LogRpc.FromLeader.class.isAssignableFrom(type) ? "core.log.Follower" : "core.log.Leader";
