@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,8 +93,12 @@ final class PurgeIT {
                     .containsOnlyKeys("events", "keys", "replies", "backups");
             assertThat(People.filesWith(OVERWRITTEN, folder)).isNotEmpty();
 
-            await().pollDelay(Duration.ofSeconds(32)).atMost(LONG).until(() -> true);
-            assertThat(join(first.admin().purge(LONG)).holders()).containsOnlyKeys("backups");
+            // The events alone would cause fewer ticks.
+            long purged = join(first.readLocal(state -> 0)).index();
+            await().atMost(LONG).until(() -> join(first.readLocal(state -> 0)).index() >= purged + 6);
+            await().atMost(LONG)
+                    .until(() ->
+                            join(first.admin().purge(LONG)).holders().keySet().equals(Set.of("backups")));
             assertThat(People.filesWith(OVERWRITTEN, folder)).isEmpty();
         }
     }

@@ -48,7 +48,7 @@ final class FeedEnd {
         if (hadEvents) {
             // No consumer has this offset, and one that asks for the start learns that events are missing.
             shard.feed = new FeedLoader(new FeedOffset(1, shard.id.getLeastSignificantBits()), shard::add);
-            warnings.accept("The feed begins anew. Consumers must start from the state, or from the oldest event.");
+            warnings.accept("The feed restarts empty. Consumers must start from the state, or from the oldest event.");
         }
         for (String name : retired) {
             Row row = FeedLoader.retired(name);
