@@ -165,6 +165,28 @@ final class FeedIT {
     }
 
     @Test
+    void aRemoteClientReadsALargeEventOfAMigration() {
+        nodes = new Nodes(folder, 1);
+        Group<?> group = Group.of(
+                "orders",
+                Orders.plain()
+                        .version(1, (from, to) -> new Place("c", 3_000_000, 0))
+                        .publishing(OrderEvent.class, Orders.WEEK, 1 << 30)
+                        .covering(Place.class));
+        Replica<?> old =
+                nodes.start(1, "disk").start(Group.of("orders", Orders.plain().covering(Place.class)));
+        await().atMost(LONG).until(() -> join(old.status()).featureLevel() >= 6);
+        Replica<?> upgraded = nodes.start(1, "disk").start(group);
+        await().atMost(LONG).until(() -> join(upgraded.status()).machineVersion() == 1);
+        GroupClient remote = Murmuration.get(nodes.start(2, "heap").system()).client(group, List::of);
+        join(remote.ask(new Place("c", 5, 0), LONG));
+
+        assertThat(take(2, feed(remote).events(0, Feed.START), 2))
+                .map(event -> ((Placed) event.value()).text().length())
+                .containsExactly(3_000_000, 5);
+    }
+
+    @Test
     void anIdleGroupDropsOldEventsAndRefusesLargeOnes() {
         nodes = new Nodes(folder, 1);
         Replica<?> replica = nodes.start(1, "disk").start(Orders.group(false, Duration.ofSeconds(2), 1 << 30));

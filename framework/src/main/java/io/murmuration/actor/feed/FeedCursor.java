@@ -47,6 +47,7 @@ public final class FeedCursor<E> {
     private final int shard;
     private final int pageBytes;
     private final List<byte[]> parts = new ArrayList<>();
+    private final EventParts eventParts = new EventParts();
     private FeedOffset offset;
     private FeedOffset pageStart = FeedOffset.START;
     private boolean caughtUp;
@@ -107,10 +108,8 @@ public final class FeedCursor<E> {
                 if (items != null) {
                     page.complete(items);
                 } else {
-                    feed.access()
-                            .later(
-                                    answer instanceof Piece piece && piece.stage() != Stage.WAITING ? 0 : RETRY_NANOS,
-                                    () -> attempt(page));
+                    boolean waits = thrown != null || (answer instanceof Piece piece && piece.stage() == Stage.WAITING);
+                    feed.access().later(waits ? RETRY_NANOS : 0, () -> attempt(page));
                 }
             } catch (RuntimeException failure) {
                 page.completeExceptionally(failure);
@@ -126,7 +125,8 @@ public final class FeedCursor<E> {
             return feed.access().readFeed(shard, new FeedQuery.ReadState(scan, token, false), TIMEOUT);
         }
         if (!caughtUp) {
-            return feed.access().readFeed(shard, new FeedQuery.ReadEvents(offset, pageBytes), TIMEOUT);
+            return feed.access()
+                    .readFeed(shard, new FeedQuery.ReadEvents(offset, pageBytes, eventParts.size()), TIMEOUT);
         }
         waiting = feed.access()
                 .awaitFeed(
@@ -165,14 +165,19 @@ public final class FeedCursor<E> {
         return answer instanceof Piece piece ? stateIn(piece) : eventsIn((FeedQuery.Events) answer);
     }
 
-    private List<Feed.Item<E>> eventsIn(FeedQuery.Events page) {
+    private @Nullable List<Feed.Item<E>> eventsIn(FeedQuery.Events page) {
         if (page.presence() != Presence.RETAINED) {
             throw gap(page);
         }
         offset = page.after();
         pageStart = offset;
-        List<Feed.Item<E>> items = new ArrayList<>(page.rows().size());
-        for (byte[] stored : page.rows()) {
+        List<byte[]> rows = eventParts.add(page);
+        if (rows == null) {
+            caughtUp = false;
+            return null;
+        }
+        List<Feed.Item<E>> items = new ArrayList<>(rows.size());
+        for (byte[] stored : rows) {
             EventRow row = EventRow.of(stored);
             FeedOffset next = new FeedOffset(offset.count() + 1, row.history());
             try {

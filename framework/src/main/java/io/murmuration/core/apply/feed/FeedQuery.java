@@ -2,13 +2,25 @@ package io.murmuration.core.apply.feed;
 
 import io.murmuration.machine.Query;
 import java.util.List;
+import java.util.Optional;
 
 /** The queries that every machine with a feed answers. The names of the records are a wire format. */
 public sealed interface FeedQuery<R> extends Query<R> {
     List<Class<?>> TYPES = List.of(ReadEvents.class, ReadState.class, ReadProjections.class);
 
-    /** Reads the events after an offset: at least one if there is one, and then as many as fit. */
-    record ReadEvents(FeedOffset after, int bytesMax) implements FeedQuery<Events> {}
+    /**
+     * Reads the events after an offset: at least one if there is one, and then as many as fit.
+     *
+     * @param skip how many bytes of the first the consumer has, if that needs several pages
+     */
+    record ReadEvents(FeedOffset after, int bytesMax, int skip) implements FeedQuery<Events> {
+        public ReadEvents(FeedOffset after, int bytesMax) {
+            this(after, bytesMax, 0);
+        }
+    }
+
+    /** Identifies an event that needs several pages. Another replica may have encoded it differently. */
+    record Large(int bytes, int hash) {}
 
     /** What has become of an offset. */
     enum Presence {
@@ -23,8 +35,13 @@ public sealed interface FeedQuery<R> extends Query<R> {
      * @param after the offset before them, or before the oldest if the requested one is not retained
      * @param end how many events have been published
      * @param rows see {@link EventRow}
+     * @param partOf present if the only row is a part of an event
      */
-    record Events(Presence presence, FeedOffset after, long end, List<byte[]> rows) {}
+    record Events(Presence presence, FeedOffset after, long end, List<byte[]> rows, Optional<Large> partOf) {
+        public Events(Presence presence, FeedOffset after, long end, List<byte[]> rows) {
+            this(presence, after, end, rows, Optional.empty());
+        }
+    }
 
     /**
      * Reads the state at one index, which the answering replica holds meanwhile.

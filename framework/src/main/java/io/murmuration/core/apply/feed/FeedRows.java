@@ -12,6 +12,7 @@ import io.murmuration.machine.internal.Cells;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -231,6 +232,18 @@ public final class FeedRows {
             room[0] -= stored.length + Integer.BYTES;
             return (rows.isEmpty() || room[0] >= 0) && rows.add(stored);
         });
+        if (!rows.isEmpty() && rows.get(0).length > PAGE_BYTES_MAX) {
+            // No dry run limits the events of a version's migration.
+            byte[] row = rows.get(0);
+            int from = Math.min(asked.skip(), row.length);
+            return new FeedQuery.Events(
+                    Presence.RETAINED,
+                    after,
+                    end.count(),
+                    List.of(Arrays.copyOfRange(row, from, from + Math.min(PAGE_BYTES_MAX, row.length - from))),
+                    Optional.of(new FeedQuery.Large(row.length, Arrays.hashCode(row))));
+        }
+
         return new FeedQuery.Events(Presence.RETAINED, after, end.count(), List.copyOf(rows));
     }
 
