@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.example.library.Library;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedQuery;
@@ -22,6 +23,8 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -316,6 +319,27 @@ final class DataMoveTest {
             Path edited = Files.writeString(
                     next(), Files.readString(export(plain, backup)).replace("1E+2000", "1"));
             assertThatThrownBy(() -> importAs(plain, edited, layout(2))).hasMessageContaining("It was changed");
+        }
+    }
+
+    @Test
+    void anImportAppliesAliasesAndMigrations() throws IOException {
+        Files.writeString(folder.resolve("application.conf"), "include classpath(\"loans.conf\")");
+        try (URLClassLoader configured = new URLClassLoader(
+                        new URL[] {folder.toUri().toURL()}, getClass().getClassLoader());
+                Application first =
+                        Application.start(Library.machine(), getClass().getClassLoader());
+                Application third = Application.start(com.example.loans.Library.machine(), configured)) {
+            FoldedService before = new FoldedService(first, layout(0), new Random(1));
+            before.ask(0, "key", new Library.Lend("book", "ann", Library.Term.SHORT));
+
+            Path imported = importAs(third, export(first, before.backUp(next())), layout(0));
+
+            // The state, the effect and the cached reply.
+            assertThat(Files.readAllLines(export(third, imported)))
+                    .filteredOn(line -> line.contains("ann"))
+                    .hasSize(3)
+                    .allMatch(line -> line.contains("\"days\":7"));
         }
     }
 

@@ -165,6 +165,28 @@ final class PlainFilesTest {
                 .isEqualTo(List.of(5L, Optional.of(""), List.of("a", "b,\"c")));
     }
 
+    sealed interface Account {}
+
+    record Open(long cents) implements Account {}
+
+    record Closed(String reason) implements Account {}
+
+    @Test
+    void aColumnChoosesAmongSealedTypes() throws IOException {
+        try (Application sealed = Application.start(
+                Entities.<Account, Touch>startingFrom(new Open(0), Touch.class, Touch::person)
+                        .on(Touch.class, (account, touch, meta) -> Applied.of(account))
+                        .build(),
+                getClass().getClassLoader())) {
+            String csv = "id,type,cents,reason\na,Open,7,\nb,Closed,,moved\n";
+            assertThat(read(sealed, csv.getBytes(UTF_8))).isEqualTo(Map.of("a", new Open(7), "b", new Closed("moved")));
+            assertThatThrownBy(() -> read(sealed, (csv + "c,Closed,5,lost").getBytes(UTF_8)))
+                    .hasMessageContaining("line 4, field cents");
+            assertThatThrownBy(() -> read(sealed, (csv + "c,Frozen,5,").getBytes(UTF_8)))
+                    .hasMessageContaining("line 4, field type");
+        }
+    }
+
     private void refused(String text, String why) {
         assertThatThrownBy(() -> read(text))
                 .isInstanceOf(CommandException.class)
@@ -176,6 +198,10 @@ final class PlainFilesTest {
     }
 
     private Map<String, Object> read(byte[] bytes) throws IOException {
+        return read(APPLICATION, bytes);
+    }
+
+    private Map<String, Object> read(Application application, byte[] bytes) throws IOException {
         Map<String, Object> all = new HashMap<>();
         Item.Sink sink = new Item.Sink() {
             @Override
@@ -187,7 +213,7 @@ final class PlainFilesTest {
             }
         };
         EntityColumns columns =
-                new EntityColumns(APPLICATION, APPLICATION.kinds().named(""), null, options);
+                new EntityColumns(application, application.kinds().named(""), null, options);
         try (InputText in = new InputText(Files.write(folder.resolve("input"), bytes), UTF_8)) {
             if (JsonEntities.recognizes(in)) {
                 JsonEntities.read(in, columns, sink, 0);

@@ -66,7 +66,27 @@ final class ReleasedEntitiesIT {
     @Tag("slow")
     void finishesTheWorkInTheBackups(Release release) throws Exception {
         Path backups = ReleasedData.extractEntities(release, directory).resolve(ServicesWriter.BACKUPS);
+        requireFinishedAfterRestore(backups, backups);
+    }
+
+    @ParameterizedTest
+    @MethodSource(RELEASES)
+    @Tag("slow")
+    void finishesTheWorkAfterAnExportAndImportOfTheBackups(Release release) throws Exception {
+        Path backups = ReleasedData.extractEntities(release, directory).resolve(ServicesWriter.BACKUPS);
+        Path imported = Files.createDirectory(directory.resolve("imported"));
+        Path export = directory.resolve("export");
+        String definition = "--definition=" + Card.class.getName() + ".machine";
+        for (String backup : List.of(Card.GROUP + ".backup", Card.SERVICE)) {
+            murmuration("export", backups.resolve(backup), "--out=" + export, definition);
+            murmuration("import", export, "--out=" + imported.resolve(backup), definition);
+        }
+        requireFinishedAfterRestore(imported, backups);
+    }
+
+    private void requireFinishedAfterRestore(Path backups, Path recordings) throws Exception {
         Path data = Files.createDirectory(directory.resolve("restored"));
+
         for (String node : NAMES) {
             murmuration(
                     "restore",
@@ -77,7 +97,7 @@ final class ReleasedEntitiesIT {
                     "--members=" + String.join(",", NAMES));
         }
 
-        requireFinished(data, backups, EntitiesWriter.STORAGE);
+        requireFinished(data, recordings, EntitiesWriter.STORAGE);
     }
 
     @Test
