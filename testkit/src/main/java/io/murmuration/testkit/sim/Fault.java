@@ -186,8 +186,8 @@ public enum Fault {
      */
     PLANNED_WORK,
     /**
-     * Not a fault, and only in runs that name it: an operator purges a group that is not sharded. After each success,
-     * no member's disk may have a log entry, a snapshot or a replaced row from before.
+     * Not a fault, and only in runs that name it: an operator purges the group or service. After each success, no
+     * member's disk may have a log entry, a snapshot or a replaced row from before.
      *
      * @since 0.4.0
      */

@@ -25,6 +25,20 @@ final class PurgeMutants {
                 Mutant.of("log is not dropped", SOURCE, "its tail keeps old commands")
                         .patch(REPLICA, "enter(Stage.DROP);", "enter(Stage.RETIRE);")
                         .withEntities("PURGE,LATEST_LEVEL,LOSS")
+                        .caughtBy("PURGED"),
+                Mutant.of("last shard is skipped", SOURCE, "its replicas keep their data")
+                        .patch(
+                                "data/Purge.java",
+                                "shard >= access.shards()",
+                                "shard >= Math.max(1, access.shards() - 1)")
+                        .withShardedEntities("PURGE,LOSS")
+                        .caughtBy("PURGED"),
+                Mutant.of("moved replicas are not awaited", SOURCE, "their old nodes keep their data")
+                        .patch(
+                                "data/Purge.java",
+                                "access.awaitErased(purge.left())",
+                                "CompletableFuture.completedFuture(true)")
+                        .withShardedEntities("PURGE,CHANGE_MEMBERS,CUT")
                         .caughtBy("PURGED"));
     }
 }

@@ -1,10 +1,8 @@
 package io.murmuration.testkit.sim.random;
 
-import io.murmuration.core.model.StoreRecord;
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.Message;
-import io.murmuration.testkit.sim.node.SimDisk;
+import io.murmuration.testkit.sim.node.PurgeStart;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimRandom;
 import java.util.function.Consumer;
@@ -52,33 +50,16 @@ final class SimPurges {
         if (!node.up()) {
             return;
         }
-        long number = ++begun;
-        group.nodes().forEach(each -> each.disk().tables().purges = number);
-        long index = group.nodes().stream()
-                .map(SimNode::machine)
-                .mapToLong(machine -> machine == null ? 0 : machine.applied().index())
-                .max()
-                .orElse(0);
+        PurgeStart start = PurgeStart.on(group.nodes(), ++begun);
+
         node.post(ActorKind.CALLER, ActorKind.GATEWAY, new Message.StartPurge(timeoutNanos, (members, failure) -> {
             group.trace(node.name() + " has ended a purge: " + (failure == null ? members : failure.getMessage()));
             if (!group.observer().hasForked()) {
                 group.nodes().stream()
                         .filter(each -> each.self() != null && members.contains(each.self()))
-                        .forEach(member -> check(member, index, number));
+                        .forEach(start::requireGoneFrom);
             }
             done.accept(failure == null ? "" : String.valueOf(failure.getMessage()));
         }));
-    }
-
-    private static void check(SimNode member, long index, long purge) {
-        SimDisk disk = member.disk();
-        boolean entries = disk.durable(0).stream()
-                .anyMatch(record -> record instanceof StoreRecord.EntriesAppended batch
-                        && batch.first().index() <= index);
-        boolean snapshots = !disk.snapshots().headMap(index).isEmpty();
-        if (entries || snapshots || disk.tables().hasRowsBefore(index, purge)) {
-            throw Invariant.PURGED.violatedBy(member.name() + " still has "
-                    + (entries ? "entries" : snapshots ? "a snapshot" : "rows") + " from before index " + index + ".");
-        }
     }
 }

@@ -157,6 +157,12 @@ public final class ServiceSimulation {
                         : null,
                 checker::hasForked);
         projections.begin();
+
+        ServicePurges purges = new ServicePurges(this);
+        boolean purging = run.faults().contains(Fault.PURGE) && steady == null;
+        if (purging) {
+            purges.begin();
+        }
         if (steady != null) {
             groups.get(1).group().codec().weigh(profile.weight);
             steady.runUntil(run.lasting().toNanos());
@@ -165,8 +171,12 @@ public final class ServiceSimulation {
         engine.calm();
         tables.calm();
         faults.calm();
+        purges.calm();
         new ServiceRecovery(this, faults.operator()).demand();
         projections.demand();
+        if (purging) {
+            purges.demand();
+        }
         if (run.waiters() > 0) {
             new WaitLiveness(this, waiters, faults.operator(), this::anyCommand).demand();
         }
