@@ -21,6 +21,7 @@
     <module>etcd</module>
     <module>jgroups</module>
     <module>jraft</module>
+    <module>postgres</module>
     <module>ratis</module>
   </modules>
 

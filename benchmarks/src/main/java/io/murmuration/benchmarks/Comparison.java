@@ -39,12 +39,20 @@ final class Comparison implements Callable<Integer> {
     private static final String OURS = "murmuration";
     private static final int PORTS_EACH = 100;
     private static final Map<String, Load> LOADS = Map.of(
-            "1", new Load("add", 1, 64),
-            "64", new Load("add", 64, 64),
-            "256", new Load("add", 256, 64),
-            "1KiB", new Load("add", 64, 1024),
-            "read", new Load("read", 64, 0),
-            "slow", new Load("slow", 64, 64));
+            "1",
+            new Load("add", 1, 64),
+            "64",
+            new Load("add", 64, 64),
+            "256",
+            new Load("add", 256, 64),
+            "1KiB",
+            new Load("add", 64, 1024),
+            "read",
+            new Load("read", 64, 0),
+            "hot",
+            new Load("hot", 64, 64),
+            "slow",
+            new Load("slow", 64, 64));
 
     /** A longer pause could cause an election, in Murmuration after 500 ms. */
     private static final double PAUSE_SECONDS_MAX = 0.3;
@@ -52,27 +60,43 @@ final class Comparison implements Callable<Integer> {
     /** Murmuration remembers the shortest round trip for up to 20 s. */
     private static final int RELEARN_SECONDS = 20;
 
-    /** The most warm-up for etcd, of which only the client runs on a JVM. */
+    /** The most warm-up for etcd and PostgreSQL, of which only the client runs on a JVM. */
     private static final int COMPILED_WARM_UP_SECONDS = 25;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--with", split = ",", description = "The other systems, as the driver names them.")
+    @Option(
+            names = "--with",
+            split = ",",
+            description = "The other systems, as the driver names them. A release such as 0.3.0 is one too.")
     private List<String> with = List.of("jgroups", "aeron", "jraft", "ratis", "etcd");
 
     @Option(
             names = "--variants",
             split = ",",
-            description = "Configurations of Murmuration to measure beside its defaults: tls, links or no-metrics.")
+            description = "Configurations of Murmuration to measure beside its defaults: tls, links, lease or"
+                    + " no-metrics.")
     private List<String> variants = List.of();
 
     @Option(
             names = "--loads",
             split = ",",
-            description = "The workloads: 1, 64 or 256 commands in flight, 64 commands of 1KiB, 64 of read, or 64"
-                    + " commands with a slow follower (use --seconds 2).")
+            description = "The workloads: 1, 64 or 256 commands in flight, 64 commands of 1KiB, 64 of read, 64"
+                    + " commands on one hot key, or 64 with a slow follower (use --seconds 2).")
     private List<String> loads = List.of("1", "64", "256", "1KiB", "read");
+
+    @Option(
+            names = "--rate",
+            description = "Instead of --loads, sends this many commands per second on a fixed schedule, with a"
+                    + " snapshot about every 2 s (use --seconds 4).")
+    private int rate;
+
+    @Option(
+            names = "--accounts",
+            description = "Instead of counters, debits this many accounts under idempotency keys (use --with"
+                    + " postgres --loads 64,hot).")
+    private int accounts;
 
     @Option(
             names = "--pause",
@@ -150,13 +174,14 @@ final class Comparison implements Callable<Integer> {
                 Driver next = new Driver(driver, variant, port + PORTS_EACH * ours.size(), environment());
                 ours.add(next);
                 out.println(variant + ": " + next.settings());
-                warmUp(next, warmUp);
+                prepare(next);
             }
             for (String system : with) {
                 int first = port + PORTS_EACH * (ours.size() + with.indexOf(system));
                 try (Driver theirs = new Driver(driver, system, first, environment())) {
                     String settings = theirs.settings();
-                    warmUp(theirs, system.equals("etcd") ? Math.min(warmUp, COMPILED_WARM_UP_SECONDS) : warmUp);
+                    prepare(theirs);
+
                     for (double roundTrip : roundTrips.isEmpty() ? List.of(0.0) : roundTrips) {
                         pairs.add(compare(ours, theirs, settings, roundTrip, out));
                     }
@@ -187,6 +212,13 @@ final class Comparison implements Callable<Integer> {
         if (fsyncMillis < 0 || failovers < 0 || roundTrips.stream().anyMatch(millis -> millis < 0)) {
             throw new ParameterException(spec.commandLine(), "--rtt, --fsync and --failovers must not be negative.");
         }
+        if (rate < 0 || accounts < 0) {
+            throw new ParameterException(spec.commandLine(), "--rate and --accounts must not be negative.");
+        }
+        if (accounts > 0 && failovers > 0) {
+            throw new ParameterException(spec.commandLine(), "Measure --failovers without --accounts.");
+        }
+
         if (failovers > 0 && !roundTrips.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(), "The relays of --rtt hide that a node is gone. Measure --failovers without.");
@@ -225,13 +257,39 @@ final class Comparison implements Callable<Integer> {
         if (fsyncMillis > 0) {
             variables.put("BENCHMARK_FSYNC_MICROS", String.valueOf(Math.round(fsyncMillis * 1_000)));
         }
+        if (rate > 0) {
+            variables.put("BENCHMARK_RATE", String.valueOf(rate));
+        }
+        if (accounts > 0) {
+            variables.put("BENCHMARK_ACCOUNTS", "on");
+        }
+
         return variables;
     }
 
-    private void warmUp(Driver system, int duration) throws IOException {
-        for (int second = 0; second < duration; second++) {
-            Window unused = system.measure(load(loads.get(second % loads.size())), 1, othersMax);
+    private void prepare(Driver system) throws IOException {
+        if (accounts > 0) {
+            system.fill(accounts, 64);
         }
+        warmUp(
+                system,
+                Set.of("etcd", "postgres").contains(system.system())
+                        ? Math.min(warmUp, COMPILED_WARM_UP_SECONDS)
+                        : warmUp);
+    }
+
+    /** A fixed rate alone would leave most code uncompiled. */
+    private void warmUp(Driver system, int duration) throws IOException {
+        List<Load> mix = rate > 0 ? List.of(load("64"), measured().get(0)) : measured();
+        for (int second = 0; second < duration; second++) {
+            Window unused = system.measure(mix.get(second % mix.size()), 1, othersMax);
+        }
+    }
+
+    private List<Load> measured() {
+        return rate > 0
+                ? List.of(new Load("paced", rate, 64))
+                : loads.stream().map(this::load).toList();
     }
 
     private void failOver(Driver system, Map<String, Quartiles> outages, PrintWriter out) throws IOException {
@@ -270,12 +328,12 @@ final class Comparison implements Callable<Integer> {
         List<Window> windows = new ArrayList<>();
         Map<Window.Work, List<Window>> alike = new LinkedHashMap<>();
         for (int pass = 0; pass < repeat; pass++) {
-            for (String load : loads) {
+            for (Load load : measured()) {
                 for (Driver next : order) {
                     List<Driver> idle = order.stream()
                             .filter(each -> !each.equals(next) && pauses(each))
                             .toList();
-                    Window window = Driver.pauseDuring(idle, () -> next.measure(load(load), seconds, othersMax));
+                    Window window = Driver.pauseDuring(idle, () -> next.measure(load, seconds, othersMax));
                     windows.add(window);
                     alike.computeIfAbsent(window.work(), any -> new ArrayList<>())
                             .add(window);
@@ -301,7 +359,7 @@ final class Comparison implements Callable<Integer> {
         Load load = LOADS.get(name);
         if (load == null) {
             throw new ParameterException(
-                    spec.commandLine(), "--loads contains " + name + ". Use 1, 64, 256, 1KiB, read or slow.");
+                    spec.commandLine(), "--loads contains " + name + ". Use 1, 64, 256, 1KiB, read, hot or slow.");
         }
         return load;
     }

@@ -293,6 +293,7 @@ final class CounterBenchmark implements Callable<Integer> {
                 work,
                 asking.stream().map(JvmNode::name).collect(Collectors.joining(",")),
                 leader,
+                -1,
                 Math.round(measured.perSecond()),
                 measured.failures(),
                 measured.failure(),

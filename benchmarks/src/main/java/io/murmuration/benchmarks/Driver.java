@@ -98,10 +98,13 @@ final class Driver implements AutoCloseable {
         cpu.put("client", micros(response.required("cpuClient").asDouble(), perSecond));
         long others = after.othersPercent(before);
         long stolen = after.stolenPercent(before);
+        int leader = response.path("leader").asInt(-1);
+
         return new Window(
                 new Window.Work(3, 1, system, load.operation(), load.payload(), load.open(), false),
                 system,
-                "",
+                leader < 0 ? "" : "n" + leader,
+                response.path("term").asLong(-1),
                 perSecond,
                 response.required("errors").asLong(),
                 "",

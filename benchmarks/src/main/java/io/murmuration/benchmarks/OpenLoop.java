@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * Sends requests on a fixed schedule, without waiting for replies. Latency counts from a request's due time, which
  * avoids coordinated omission. Thread-safe.
  */
-final class OpenLoop {
+public final class OpenLoop {
     /** Requests due in the same millisecond are sent together, because a wake-up costs more than a request. */
     private static final long TICK = 1_000_000;
 
@@ -56,7 +56,7 @@ final class OpenLoop {
     }
 
     /** Passes each due time to {@code send} when it has come, while {@code more} accepts its offset from the start. */
-    static void pace(long start, long perSecond, LongPredicate more, LongConsumer send) {
+    public static void pace(long start, long perSecond, LongPredicate more, LongConsumer send) {
         double apart = 1e9 / perSecond;
         for (long number = 0; more.test((long) (number * apart)); number++) {
             long due = start + (long) (number * apart) / TICK * TICK;

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Runs one node of a replicated map of counters behind {@link PeerFront}. If {@link CounterLoad#GROUPS} is above 1, the
@@ -58,16 +59,13 @@ final class PeerNode {
                 "-D" + CounterLoad.GROUPS + "=1"));
         options.addAll(Arrays.asList(arguments).subList(3, arguments.length));
         MurmurationNode.run(options.toArray(String[]::new), node -> {
-            StateMachine<Counters> machine = StateMachine.startingFrom(Counters.none())
-                    .on(Add.class, (state, add, meta) -> state.add(add.key(), add.delta()))
-                    .covering(Add.class);
-            List<Replica<Counters>> counters = CounterLoad.groups(
-                            node.system().settings().config())
-                    .stream()
-                    .map(group -> node.start(Group.of(group, machine)))
-                    .toList();
+            Function<byte[], CompletionStage<Long>> handler =
+                    node.system().settings().config().hasPath(PeerAccounts.SHARDS)
+                            ? new PeerAccounts(node)::handle
+                            : counters(node);
+
             try {
-                PeerFront.serve(ports.of(id, TcpClient.PORT), data -> handle(counters, data));
+                PeerFront.serve(ports.of(id, TcpClient.PORT), handler);
             } catch (IOException e) {
                 throw new IllegalStateException(
                         "The front end of node " + id + " cannot bind its port. Choose another BASE_PORT.", e);
@@ -75,13 +73,34 @@ final class PeerNode {
         });
     }
 
+    private static Function<byte[], CompletionStage<Long>> counters(MurmurationNode node) {
+        StateMachine<Counters> machine = StateMachine.startingFrom(Counters.none())
+                .on(Add.class, (state, add, meta) -> state.add(add.key(), add.delta()))
+                .covering(Add.class);
+        List<Replica<Counters>> groups = CounterLoad.groups(
+                        node.system().settings().config())
+                .stream()
+                .map(group -> node.start(Group.of(group, machine)))
+                .toList();
+        return data -> handle(groups, data);
+    }
+
+    /** Answers a request for the leader or the term. */
+    static CompletionStage<Long> leadership(Replica<?> replica, byte[] data) {
+        return replica.status().thenApply(status -> {
+            if (data.length == TcpClient.TERM_BYTES) {
+                return status.term();
+            }
+            return status.leader() == null ? -1L : Long.parseLong(status.leader(), 1, 2, 10);
+        });
+    }
+
     private static CompletionStage<Long> handle(List<Replica<Counters>> groups, byte[] data) {
         ByteBuffer bytes = ByteBuffer.wrap(data);
-        if (data.length == 1) {
-            return groups.get(0)
-                    .status()
-                    .thenApply(status -> status.leader() == null ? -1L : Long.parseLong(status.leader(), 1, 2, 10));
+        if (data.length <= TcpClient.TERM_BYTES) {
+            return leadership(groups.get(0), data);
         }
+
         if (data.length == Long.BYTES) {
             long key = bytes.getLong();
             return key == SUM ? sum(groups) : group(groups, key).read(state -> state.value(key));

@@ -10,7 +10,8 @@ import java.util.Map;
  *
  * @param work the workload
  * @param askedOn the processes that generated the load
- * @param leader the leader's name before the window
+ * @param leader the leader's name before the window, or in a comparison after it
+ * @param term its term, or -1 if that is unknown
  * @param perSecond successful requests per second
  * @param failures the number of failed requests
  * @param failure the message of the last failure
@@ -27,6 +28,7 @@ record Window(
         @JsonUnwrapped Work work,
         String askedOn,
         String leader,
+        long term,
         long perSecond,
         long failures,
         String failure,
@@ -38,7 +40,7 @@ record Window(
         long othersPercent,
         long stolenPercent,
         boolean disturbed) {
-    private static final String COLUMNS = "%5s %6s %-7s %7s %6s %-11s %10s %9s %9s %9s %9s %7s  %-42s %s";
+    private static final String COLUMNS = "%5s %6s %-7s %7s %6s %-11s %10s %9s %9s %9s %9s %7s  %-42s %-12s %s";
 
     static final String HEAD = String.format(
             Locale.ROOT,
@@ -56,6 +58,7 @@ record Window(
             "max us",
             "failed",
             "CPU us per request, by process",
+            "leader, term",
             "other load");
 
     /**
@@ -66,7 +69,7 @@ record Window(
      * @param by the process that generates the load; in a comparison, the measured system
      * @param operation the operation's name
      * @param payloadBytes the padding of a command, or 0 if there are no commands
-     * @param outstanding the number of requests in flight
+     * @param outstanding the number of requests in flight, or per second for the operation "paced"
      * @param half whether requests follow a fixed schedule, at half the closed-loop rate
      */
     record Work(int nodes, int groups, String by, String operation, int payloadBytes, int outstanding, boolean half) {
@@ -95,6 +98,7 @@ record Window(
                 max,
                 failures,
                 String.format(Locale.ROOT, "%.1f = %s", cpuMicrosOfAll(), cpu),
+                leader + (term < 0 ? "" : ", " + term),
                 otherLoad() + (disturbed ? " *" : ""));
     }
 

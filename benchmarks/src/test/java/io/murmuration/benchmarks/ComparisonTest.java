@@ -30,7 +30,7 @@ final class ComparisonTest {
               if [ $what = rtt ]; then n=$((n / open)); echo ok; continue; fi
               if [ $what = kill ]; then e=$((e + n)); echo $e; continue; fi
               printf '{"opsPerSec":%d,"p50us":%d,"errors":%d,' $((n * open)) $((500 - n)) $e
-              echo '"p99us":7,"p999us":8,"maxUs":9,"cpuLeader":0.5,"cpuFollower":0.2,"cpuClient":0.1}'
+              echo '"p99us":7,"p999us":8,"maxUs":9,"cpuLeader":0.5,"cpuFollower":0.2,"cpuClient":0.1,"term":4}'
             done
             """;
 
@@ -67,6 +67,16 @@ final class ComparisonTest {
         assertThat(pair.get("windows").findValuesAsText("by"))
                 .startsWith("murmuration", "tls", "slow")
                 .endsWith("slow", "murmuration", "tls");
+    }
+
+    @Test
+    void aFixedRateReplacesTheLoadsAndEachWindowHasItsTerm() throws Exception {
+        assertThat(run("slow", "--rate=50")).isZero();
+        assertThat(pairs().get(0).get("windows"))
+                .hasSize(4)
+                .map(window ->
+                        window.get("operation").asText() + " " + window.get("outstanding") + " " + window.get("term"))
+                .containsOnly("paced 50 4");
     }
 
     @Test

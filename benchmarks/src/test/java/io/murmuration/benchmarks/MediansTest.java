@@ -16,6 +16,7 @@ final class MediansTest {
                 work,
                 "client",
                 "n1",
+                1,
                 perSecond,
                 0,
                 "",

@@ -1,6 +1,7 @@
 package io.murmuration.benchmarks.peers;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -8,6 +9,9 @@ import java.util.OptionalInt;
 public final class MurmurationAdapter implements PeerAdapter {
     /** The offset of Artery among a node's ports. */
     public static final int ARTERY = 2;
+
+    /** About the size of a log entry with a command of 64 bytes. */
+    private static final int ENTRY_BYTES = 160;
 
     public MurmurationAdapter() {}
 
@@ -18,11 +22,15 @@ public final class MurmurationAdapter implements PeerAdapter {
 
     @Override
     public List<String> command(int node, Ports ports, Path directory) {
-        return List.of(
+        List<String> command = new ArrayList<>(List.of(
                 System.getProperty("benchmarks.node"),
                 String.valueOf(node),
                 String.valueOf(ports.base()),
-                directory.toString());
+                directory.toString()));
+        Snapshots.commands()
+                .ifPresent(count ->
+                        command.add("-Dmurmuration.snapshot-every-bytes=" + Math.max(1_024, count * ENTRY_BYTES)));
+        return command;
     }
 
     @Override

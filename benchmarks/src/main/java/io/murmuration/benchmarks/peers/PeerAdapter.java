@@ -22,4 +22,9 @@ public interface PeerAdapter {
 
     /** Deletes what the nodes left outside their directories. Called after they have exited. */
     default void cleanUp(Ports ports) {}
+
+    /** Whether a node does its work in child processes. */
+    default boolean forks() {
+        return false;
+    }
 }

@@ -15,6 +15,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -32,6 +34,8 @@ final class PeerDriver {
     private static final int FILL_BATCH = 125;
 
     private static final int FILL_BATCHES_IN_FLIGHT = 8;
+    /** A cold JVM may miss the client's timeout. */
+    private static final int FILL_ATTEMPTS = 5;
 
     private final PeerAdapter adapter;
     private final Ports ports;
@@ -87,14 +91,15 @@ final class PeerDriver {
                 responses.println(
                         switch (operation) {
                             case "settings" -> adapter.settings();
-                            case "add", "read" -> window(client, operation, requests);
+                            case "add", "read", "hot" -> window(client, operation, requests);
+                            case "paced" -> pacedWindow(client, requests);
                             case "slow" -> windowWithSlowFollower(client, requests);
                             case "fill" -> fill(client, requests.nextInt(), requests.nextInt());
                             case "rtt" -> roundTrip(requests.nextDouble());
                             case "kill" -> failover(client);
                             default ->
                                 throw new IllegalArgumentException("Unknown request " + operation
-                                        + ". Use settings, add, read, slow, fill, rtt or kill.");
+                                        + ". Use settings, add, read, hot, paced, slow, fill, rtt or kill.");
                         });
             }
         }
@@ -106,11 +111,18 @@ final class PeerDriver {
             if (batches.size() == FILL_BATCHES_IN_FLIGHT) {
                 batches.remove().join();
             }
-            batches.add(client.fill(from, Math.min(keys, from + FILL_BATCH), commandBytes));
+            int first = from;
+            batches.add(retried(
+                    () -> client.fill(first, Math.min(keys, first + FILL_BATCH), commandBytes), FILL_ATTEMPTS));
         }
         batches.forEach(CompletableFuture::join);
         filled = keys;
         return "ok";
+    }
+
+    private static CompletableFuture<Void> retried(Supplier<CompletableFuture<?>> request, int attempts) {
+        CompletableFuture<Void> first = request.get().thenRun(() -> {});
+        return attempts == 1 ? first : first.exceptionallyCompose(failure -> retried(request, attempts - 1));
     }
 
     /** After a fill, a random one of its keys replaces the load's. */
@@ -132,8 +144,8 @@ final class PeerDriver {
 
     /** Kills the leader, and returns the milliseconds until a later command has succeeded. */
     private String failover(PeerClient client) throws Exception {
-        PeerLoad load = new PeerLoad(key -> client.add(key, 64), 1);
-        load.start();
+        PeerLoad load = new PeerLoad(key -> client.add(key, 64));
+        load.start(1);
         TimeUnit.SECONDS.sleep(1);
         int leader = client.leader();
         long killedAt = System.nanoTime();
@@ -161,7 +173,9 @@ final class PeerDriver {
                 throw new IllegalStateException("A node exited during startup. Its log follows.");
             }
             try {
-                client.add(0, 64).get(10, TimeUnit.SECONDS);
+                // An account cannot be debited before it is opened.
+                (System.getenv("BENCHMARK_ACCOUNTS") == null ? client.add(0, 64) : client.fill(0, 1, 64))
+                        .get(10, TimeUnit.SECONDS);
                 if (client.leader() >= 0) {
                     return;
                 }
@@ -179,11 +193,13 @@ final class PeerDriver {
         int commandBytes = request.nextInt();
         long millis = Math.round(request.nextDouble() * 1_000);
         PeerLoad load = new PeerLoad(
-                operation.equals("read")
-                        ? key -> client.read(spread(key))
-                        : key -> client.add(spread(key), commandBytes),
-                inFlight);
-        load.start();
+                switch (operation) {
+                    case "read" -> key -> client.read(spread(key));
+                    case "hot" -> key -> client.add(0, commandBytes);
+                    default -> key -> client.add(spread(key), commandBytes);
+                });
+        load.start(inFlight);
+
         TimeUnit.MILLISECONDS.sleep(Math.round(SETTLE_SHARE * millis));
         int leader = client.leader();
         Cpu before = cpu(leader);
@@ -192,8 +208,31 @@ final class PeerDriver {
         TimeUnit.MILLISECONDS.sleep(millis);
         PeerLoad.Sample sample = load.sample();
         double nanos = (double) (System.nanoTime() - start);
-        Cpu after = cpu(leader);
+        Cpu used = cpu(leader).minus(before);
         drain(load);
+        return report(client, sample, nanos, used);
+    }
+
+    /** The sample includes the drain, because the slowest requests may still be in flight when the last is sent. */
+    private String pacedWindow(PeerClient client, Scanner request) throws InterruptedException {
+        int perSecond = request.nextInt();
+        int commandBytes = request.nextInt();
+        long millis = Math.round(request.nextDouble() * 1_000);
+        LongFunction<CompletableFuture<Long>> add = key -> client.add(spread(key), commandBytes);
+        PeerLoad settling = new PeerLoad(add);
+        settling.pace(perSecond, Duration.ofMillis(Math.round(SETTLE_SHARE * millis)));
+        drain(settling);
+        int leader = client.leader();
+        PeerLoad load = new PeerLoad(add);
+        Cpu before = cpu(leader);
+        long start = System.nanoTime();
+        load.pace(perSecond, Duration.ofMillis(millis));
+        drain(load);
+        double nanos = (double) (System.nanoTime() - start);
+        return report(client, load.sample(), nanos, cpu(leader).minus(before));
+    }
+
+    private static String report(PeerClient client, PeerLoad.Sample sample, double nanos, Cpu used) {
         if (sample.failures() > 0) {
             System.err.println(sample.failures() + " requests failed, the last with " + sample.lastFailure());
         }
@@ -201,20 +240,26 @@ final class PeerDriver {
         return String.format(
                 Locale.ROOT,
                 "{\"opsPerSec\":%.0f,\"errors\":%d,\"p50us\":%.0f,\"p99us\":%.0f,\"p999us\":%.0f,\"maxUs\":%.0f,"
-                        + "\"cpuLeader\":%.2f,\"cpuFollower\":%.2f,\"cpuClient\":%.2f}",
+                        + "\"cpuLeader\":%.2f,\"cpuFollower\":%.2f,\"cpuClient\":%.2f,\"leader\":%d,\"term\":%d}",
                 latency.getTotalCount() * 1e9 / nanos,
                 sample.failures(),
                 latency.getValueAtPercentile(50) / 1e3,
                 latency.getValueAtPercentile(99) / 1e3,
                 latency.getValueAtPercentile(99.9) / 1e3,
                 latency.getMaxValue() / 1e3,
-                (after.leader() - before.leader()) / nanos,
-                (after.followers() - before.followers()) / nanos / 2,
-                (after.client() - before.client()) / nanos);
+                used.leader() / nanos,
+                used.followers() / nanos / 2,
+                used.client() / nanos,
+                client.leader(),
+                client.term());
     }
 
     /** CPU time used so far, in nanoseconds. */
-    private record Cpu(long leader, long followers, long client) {}
+    private record Cpu(long leader, long followers, long client) {
+        Cpu minus(Cpu earlier) {
+            return new Cpu(leader - earlier.leader, followers - earlier.followers, client - earlier.client);
+        }
+    }
 
     private Cpu cpu(int leader) {
         long onLeader = 0;

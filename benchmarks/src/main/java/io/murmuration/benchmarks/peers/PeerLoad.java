@@ -1,29 +1,35 @@
 package io.murmuration.benchmarks.peers;
 
+import io.murmuration.benchmarks.OpenLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * A closed loop that runs until it is stopped. Unlike {@code ClosedLoop}, it can be sampled while it runs, so a window
+ * A load that runs until it is stopped. Unlike {@code ClosedLoop}, it can be sampled while it runs, so a window
  * excludes ramp-up and drain. Thread-safe.
  */
 final class PeerLoad {
     private static final Executor AFTER_FAILURE = CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS);
 
     private final LongFunction<CompletableFuture<Long>> request;
-    private final int inFlight;
     private final Recorder nanos = new Recorder(TimeUnit.MINUTES.toNanos(5), 3);
     private final LongAdder failures = new LongAdder();
-    private final CountDownLatch drained;
+
+    /** Has a permit for each closed loop or paced request that has ended. */
+    private final Semaphore ended = new Semaphore(0);
+
+    private int begun;
     private volatile String lastFailure = "";
     private volatile boolean stopped;
+
     /** When the first request that was sent after {@link #markedAt} succeeded. */
     private final CompletableFuture<Long> recoveredAt = new CompletableFuture<>();
 
@@ -33,16 +39,25 @@ final class PeerLoad {
     record Sample(Histogram nanos, long failures, String lastFailure) {}
 
     /** The function sends one request for a key. */
-    PeerLoad(LongFunction<CompletableFuture<Long>> request, int inFlight) {
+    PeerLoad(LongFunction<CompletableFuture<Long>> request) {
         this.request = request;
-        this.inFlight = inFlight;
-        drained = new CountDownLatch(inFlight);
     }
 
-    void start() {
+    /** Starts this many closed loops. */
+    synchronized void start(int inFlight) {
+        begun += inFlight;
         for (int slot = 0; slot < inFlight; slot++) {
-            send(32L * slot);
+            loop(32L * slot);
         }
+    }
+
+    /** Sends on a fixed schedule for this long, and does not wait for the replies. Latency counts from the due time. */
+    synchronized void pace(int perSecond, Duration time) {
+        OpenLoop.pace(
+                System.nanoTime(),
+                perSecond,
+                offset -> offset < time.toNanos(),
+                due -> send(begun++, due, succeeded -> ended.release()));
     }
 
     /** Returns what completed since the previous sample. */
@@ -56,18 +71,27 @@ final class PeerLoad {
         return recoveredAt;
     }
 
-    /** Stops sending, and returns whether all requests completed in time. */
-    boolean stop(Duration timeout) throws InterruptedException {
+    /** Stops sending, and returns whether all requests completed in time. Call it once. */
+    synchronized boolean stop(Duration timeout) throws InterruptedException {
         stopped = true;
-        return drained.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return ended.tryAcquire(begun, timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void send(long number) {
+    private void loop(long number) {
         if (stopped) {
-            drained.countDown();
+            ended.release();
             return;
         }
-        long sent = System.nanoTime();
+        send(number, System.nanoTime(), succeeded -> {
+            if (succeeded) {
+                loop(number + 1);
+            } else {
+                AFTER_FAILURE.execute(() -> loop(number + 1));
+            }
+        });
+    }
+
+    private void send(long number, long due, Consumer<Boolean> then) {
         CompletableFuture<Long> reply;
         try {
             reply = request.apply(number % PeerClient.KEYS);
@@ -76,16 +100,15 @@ final class PeerLoad {
         }
         CompletableFuture<Long> unused = reply.whenComplete((value, failure) -> {
             if (failure == null) {
-                nanos.recordValue(System.nanoTime() - sent);
-                if (sent > markedAt) {
+                nanos.recordValue(System.nanoTime() - due);
+                if (due > markedAt) {
                     recoveredAt.complete(System.nanoTime());
                 }
-                send(number + 1);
             } else {
                 failures.increment();
                 lastFailure = failure.toString();
-                AFTER_FAILURE.execute(() -> send(number + 1));
             }
+            then.accept(failure == null);
         });
     }
 }

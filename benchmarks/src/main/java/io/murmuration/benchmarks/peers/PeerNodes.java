@@ -77,7 +77,11 @@ final class PeerNodes {
     }
 
     long cpuNanos(int node) {
-        return cpuNanos(process(node).toHandle());
+        ProcessHandle main = process(node).toHandle();
+        return cpuNanos(main)
+                + (adapter.forks()
+                        ? main.descendants().mapToLong(PeerNodes::cpuNanos).sum()
+                        : 0);
     }
 
     static long cpuNanos(ProcessHandle process) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,12 @@ import org.slf4j.LoggerFactory;
 public final class TcpClient implements PeerClient {
     /** The offset of the front end among a node's ports. */
     public static final int PORT = 1;
+
+    /** The length of a request for the term. */
+    public static final int TERM_BYTES = 2;
+
+    /** The length of a request that opens accounts. */
+    public static final int FILL_BYTES = 12;
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpClient.class);
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -80,6 +87,22 @@ public final class TcpClient implements PeerClient {
             }
         }
         return -1;
+    }
+
+    @Override
+    public long term() {
+        return send(new byte[TERM_BYTES])
+                .orTimeout(PROBE_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(unknown -> -1L)
+                .join();
+    }
+
+    @Override
+    public CompletableFuture<?> fill(long from, long until, int commandBytes) {
+        return send(ByteBuffer.allocate(FILL_BYTES)
+                .putLong(from)
+                .putInt(Math.toIntExact(until - from))
+                .array());
     }
 
     @Override

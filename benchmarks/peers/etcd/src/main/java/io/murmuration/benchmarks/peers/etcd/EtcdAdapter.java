@@ -3,6 +3,7 @@ package io.murmuration.benchmarks.peers.etcd;
 import io.murmuration.benchmarks.peers.PeerAdapter;
 import io.murmuration.benchmarks.peers.PeerClient;
 import io.murmuration.benchmarks.peers.Ports;
+import io.murmuration.benchmarks.peers.Snapshots;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
@@ -28,6 +29,7 @@ public final class EtcdAdapter implements PeerAdapter {
                 "etcd",
                 "--name=n" + node,
                 "--data-dir=" + directory.resolve("data"),
+                "--snapshot-count=" + Snapshots.commands().orElse(100_000),
                 "--logger=zap",
                 "--log-level=error",
                 "--listen-peer-urls=http://" + ports.address(node, 0),

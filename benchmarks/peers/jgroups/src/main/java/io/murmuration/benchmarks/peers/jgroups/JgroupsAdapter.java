@@ -5,6 +5,7 @@ import io.murmuration.benchmarks.peers.CounterStore;
 import io.murmuration.benchmarks.peers.JvmAdapter;
 import io.murmuration.benchmarks.peers.PeerClient;
 import io.murmuration.benchmarks.peers.Ports;
+import io.murmuration.benchmarks.peers.Snapshots;
 import io.murmuration.benchmarks.peers.TcpClient;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
@@ -31,7 +32,7 @@ public final class JgroupsAdapter extends JvmAdapter {
     @Override
     public String settings() {
         return "TCP stack with the timings of tcp.xml; FileBasedLog with log_use_fsync=true (default false);"
-                + " max_log_size 64 MB; the benchmark's TCP front end; reads with RaftHandle.getAsync";
+                + " max_log_size 64 MB without --rate; the benchmark's TCP front end; reads with RaftHandle.getAsync";
     }
 
     @Override
@@ -58,7 +59,9 @@ public final class JgroupsAdapter extends JvmAdapter {
         String hosts = IntStream.range(0, Ports.NODES)
                 .mapToObj(each -> Ports.HOST + "[" + ports.advertised(each, 0) + "]")
                 .collect(Collectors.joining(","));
-        return String.format(Locale.ROOT, """
+        return String.format(
+                Locale.ROOT,
+                """
                 <config xmlns="urn:org:jgroups">
                   <TCP bind_addr="127.0.0.1" bind_port="%d" external_addr="127.0.0.1" external_port="%d"
                        port_range="0" diag.enabled="false"
@@ -78,16 +81,26 @@ public final class JgroupsAdapter extends JvmAdapter {
                   <FRAG4 frag_size="60K"/>
                   <raft.ELECTION/>
                   <raft.RAFT members="A,B,C" raft_id="%s" log_class="org.jgroups.protocols.raft.FileBasedLog"
-                             log_dir="%s" log_prefix="raft" log_use_fsync="true" max_log_size="64000000"/>
+                             log_dir="%s" log_prefix="raft" log_use_fsync="true" max_log_size="%d"/>
                   <raft.REDIRECT/>
                 </config>
-                """, ports.of(node, 0), ports.advertised(node, 0), hosts, name, directory);
+                """,
+                ports.of(node, 0),
+                ports.advertised(node, 0),
+                hosts,
+                name,
+                directory,
+                Snapshots.commands().orElse(1_000_000) * 64);
     }
 
     private static CompletionStage<Long> handle(RaftHandle raft, int node, byte[] data) {
         if (data.length == 1) {
             return CompletableFuture.completedFuture(raft.isLeader() ? node : -1L);
         }
+        if (data.length == TcpClient.TERM_BYTES) {
+            return CompletableFuture.completedFuture(raft.currentTerm());
+        }
+
         if (!raft.isLeader()) {
             return CompletableFuture.failedFuture(new IllegalStateException("This node is not the leader."));
         }

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import io.murmuration.benchmarks.peers.JvmAdapter;
 import io.murmuration.benchmarks.peers.PeerClient;
 import io.murmuration.benchmarks.peers.Ports;
+import io.murmuration.benchmarks.peers.Snapshots;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -24,7 +25,7 @@ public final class JraftAdapter extends JvmAdapter {
     @Override
     public String settings() {
         return "Bolt RPC with raw bytes; RocksDB log with sync and syncMeta; ReadOnlySafe reads;"
-                + " a snapshot every 30 s; default batching, pipelining and election timeout";
+                + " a snapshot every 30 s without --rate; default batching, pipelining and election timeout";
     }
 
     @Override
@@ -43,7 +44,7 @@ public final class JraftAdapter extends JvmAdapter {
         options.setRaftMetaUri(directory.resolve("meta").toString());
         options.setSnapshotUri(directory.resolve("snapshot").toString());
         // As in JRaft's counter example.
-        options.setSnapshotIntervalSecs(30);
+        options.setSnapshotIntervalSecs(Snapshots.commands().isPresent() ? Snapshots.SECONDS : 30);
         options.getRaftOptions().setSync(true);
         options.getRaftOptions().setSyncMeta(true);
         options.getRaftOptions().setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);

@@ -3,6 +3,7 @@ package io.murmuration.benchmarks.peers.ratis;
 import io.murmuration.benchmarks.peers.JvmAdapter;
 import io.murmuration.benchmarks.peers.PeerClient;
 import io.murmuration.benchmarks.peers.Ports;
+import io.murmuration.benchmarks.peers.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,6 +48,8 @@ public final class RatisAdapter extends JvmAdapter {
         GrpcConfigKeys.Server.setPort(properties, ports.of(node, 0));
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
+        Snapshots.commands()
+                .ifPresent(count -> RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, count));
         // Ratis is faster without it.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);

@@ -1,0 +1,117 @@
+package io.murmuration.benchmarks.peers.postgres;
+
+import io.murmuration.benchmarks.peers.PeerClient;
+import io.murmuration.benchmarks.peers.Ports;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Debits accounts on the primary, with a thread for each connection. Thread-safe. */
+final class PostgresClient implements PeerClient {
+    private static final String TABLES = """
+            create table if not exists accounts (id bigint primary key, balance bigint not null) with (fillfactor = 90);
+            create table if not exists requests (key uuid primary key, reply bigint)
+            """;
+
+    /** One round trip. A repeated key violates the primary key, which also undoes the debit. */
+    private static final String DEBIT = """
+            with debit as (update accounts set balance = balance - 1 where id = ? and balance >= 1 returning balance)
+            insert into requests values (?, (select balance from debit)) returning reply
+            """;
+
+    private static final String OPEN = """
+            with opened as (insert into accounts select generate_series(?, ?), ? on conflict do nothing returning 1)
+            select count(*) from opened
+            """;
+
+    private final String url;
+    private final String password;
+    private final ExecutorService threads;
+    private final Map<Thread, Connection> connections = new ConcurrentHashMap<>();
+
+    PostgresClient(String url, String password, int poolSize) {
+        this.url = url;
+        this.password = password;
+        this.threads = Executors.newFixedThreadPool(poolSize);
+    }
+
+    @Override
+    public CompletableFuture<Long> add(long key, int commandBytes) {
+        return query(DEBIT, key, PeerClient.newRequestKey());
+    }
+
+    @Override
+    public CompletableFuture<?> fill(long from, long until, int commandBytes) {
+        return query(OPEN, from, until - 1, OPENING_BALANCE);
+    }
+
+    @Override
+    public CompletableFuture<Long> read(long key) {
+        return query("select balance from accounts where id = ?", key);
+    }
+
+    /** The primary counts as the leader only while both standbys can confirm its commits. */
+    @Override
+    public int leader() {
+        return query("select count(*) from pg_stat_replication where sync_state = 'quorum'")
+                .handle((standbys, failure) -> failure == null && standbys == Ports.NODES - 1 ? 0 : -1)
+                .join();
+    }
+
+    /** The driver caches each connection's prepared statements. */
+    private CompletableFuture<Long> query(String sql, Object... values) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try (PreparedStatement statement = connection().prepareStatement(sql)) {
+                        for (int at = 0; at < values.length; at++) {
+                            statement.setObject(at + 1, values[at]);
+                        }
+                        try (ResultSet rows = statement.executeQuery()) {
+                            if (!rows.next() || rows.getObject(1) == null) {
+                                throw new SQLException("The account does not exist, or its balance is too low.");
+                            }
+                            return rows.getLong(1);
+                        }
+                    } catch (SQLException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                threads);
+    }
+
+    private Connection connection() throws SQLException {
+        Connection own = connections.get(Thread.currentThread());
+        return own == null ? connect() : own;
+    }
+
+    private synchronized Connection connect() throws SQLException {
+        Connection connection = DriverManager.getConnection(url, "benchmark", password);
+        connections.put(Thread.currentThread(), connection);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(TABLES);
+        }
+        return connection;
+    }
+
+    @Override
+    public void close() throws IOException {
+        threads.shutdownNow();
+        try {
+            for (Connection connection : connections.values()) {
+                connection.close();
+            }
+        } catch (SQLException e) {
+            throw new IOException(e);
+        }
+    }
+}
