@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the files in {@code monitoring} and the table of metrics against real nodes, promtool and Prometheus. */
+/** Checks the files in {@code monitoring} and the metrics reference against real nodes, promtool and Prometheus. */
 @Tag("extended")
 @Tag("parallel")
 final class MonitoringIT {
@@ -59,7 +59,6 @@ final class MonitoringIT {
             Path.of("../monitoring").toAbsolutePath().normalize();
     private static final Path CASES = MONITORING.resolve("alerts-test.yml");
     private static final Path PAGE = Path.of("../docs/operations/monitoring.md");
-    private static final Pattern ROW = Pattern.compile("\\| `murmuration_(\\w+)` \\| (\\w+) \\|(.*?)\\| (.*) \\|");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
@@ -116,26 +115,10 @@ final class MonitoringIT {
 
         checkInputOfCases(scrape);
 
-        Set<String> exported = new TreeSet<>();
-        for (String line : scrape.ownText()
-                .lines()
-                .filter(line -> line.startsWith("# TYPE"))
-                .toList()) {
-            String[] words = line.substring("# TYPE murmuration_".length()).split(" ", -1);
-            if (!words[0].endsWith("_seconds_max")) {
-                Set<String> labels = new TreeSet<>();
-                scrape.select(words[0] + (words[1].equals("histogram") ? "_count" : ""))
-                        .forEach(sample -> labels.addAll(sample.labels().keySet()));
-                assertThat(labels.remove("node")).as(line).isTrue();
-                exported.add(words[0] + " " + words[1] + " " + labels);
-            }
-        }
-        Set<String> listed = new TreeSet<>();
-        ROW.matcher(Files.readString(PAGE))
-                .results()
-                .forEach(row -> listed.add(row.group(1) + " " + row.group(2) + " ["
-                        + row.group(3).replace("`", "").strip() + "]"));
-        assertThat(listed).isEqualTo(exported);
+        ReferencePage.check("metrics.md", MetricsReference.of(scrape));
+        assertThat(matches("`(murmuration_\\w+)`", PAGE))
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(scrape.ownText()).contains("# TYPE " + name + " "));
         // Some of Micrometer's names for the JVM break Prometheus' conventions.
         promtool(scrape.ownText(), "check", "metrics");
     }

@@ -70,7 +70,10 @@ final class MetricCompatibilityIT {
         assertThat(exported.stream().filter(line -> !recorded.contains(line)))
                 .as("lines to add to metrics.txt")
                 .isEmpty();
-        String page = Files.readString(release.sources().resolve("docs/operations/monitoring.md"));
+        // Up to 0.3.0, the monitoring page listed the metrics.
+        Path reference = release.sources().resolve("docs/reference/metrics.md");
+        String page = Files.readString(
+                Files.exists(reference) ? reference : release.sources().resolve("docs/operations/monitoring.md"));
         assertThat(DOCUMENTED.matcher(page).results().map(row -> row.group(1)))
                 .isNotEmpty()
                 .allSatisfy(name -> assertThat(recorded).anyMatch(line -> line.matches(name + "(_bucket)? .*")));
