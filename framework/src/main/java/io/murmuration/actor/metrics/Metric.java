@@ -83,7 +83,7 @@ enum Metric {
     ENTITY_UNWRITTEN_BYTES("Heap that changed entities take until a snapshot writes them to the table on disk."),
     INDEX_BUILD_ROWS("Rows that an index has covered so far, while it is being built."),
     FEED_EVENTS("Events that the replica retains."),
-    FEED_BYTES("Size of those events."),
+    FEED_BYTES("Size of the retained events."),
     FEED_LIMIT_BYTES("The size beyond which the replica drops events: the declared one, or less in the heap."),
     FEED_AGE_SECONDS("Age of the oldest retained event."),
     PROJECTION_LAG_EVENTS("Events that a projection has not processed."),

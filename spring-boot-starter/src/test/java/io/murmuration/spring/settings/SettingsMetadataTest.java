@@ -36,7 +36,7 @@ final class SettingsMetadataTest {
 
     @ParameterizedTest
     @CsvSource({
-        "election-timeout, Duration, 500ms, The election timeout T",
+        "election-timeout, Duration, 500ms, The election timeout",
         "log-bytes-max, DataSize, 256MB, The maximum size of one group's log",
         "all-groups-bytes-max, DataSize, 0, The memory budget",
         "members, List<java.lang.String>, '', The names of the initial members",
