@@ -87,6 +87,11 @@ final class KafkaTarget<E> implements Target<E> {
     }
 
     @Override
+    public boolean opensFreely() {
+        return false;
+    }
+
+    @Override
     public String open() throws Exception {
         close();
         producer = new KafkaProducer<>(complete(settings, id));

@@ -143,6 +143,23 @@ final class PostgresProjectionIT extends ProjectionContract {
     }
 
     @Test
+    void anIdleProjectionRepeatsWhatItsDatabaseHasLost() throws Exception {
+        ShardedService orders = startService(1, 1 << 30).get(0);
+        Orders.place(orders, 100, model);
+        try (Projection projection = start("lost", orders, false);
+                Connection connection = database.getConnection()) {
+            assertCurrent("lost", projection);
+
+            execute(
+                    connection,
+                    "WITH rows AS (DELETE FROM counts WHERE name = 'lost')"
+                            + " DELETE FROM murmuration_offsets WHERE projection = 'lost'");
+
+            await().atMost(LONG).until(() -> contents("lost").equals(model));
+        }
+    }
+
+    @Test
     void shardsThatUpdateTheSameRowsKeepUp() throws Exception {
         ShardedService orders = startService(1, 1 << 30).get(0);
         Orders.place(orders, 10_000, model);

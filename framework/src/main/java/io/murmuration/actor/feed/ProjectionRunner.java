@@ -22,6 +22,12 @@ public final class ProjectionRunner<E> {
 
     private static final int HEARTBEAT_TICKS = 3;
 
+    /**
+     * The leader takes over an idle shard, whose owner may be gone, so that some node compares the target with the
+     * feed.
+     */
+    private static final int IDLE_TAKEOVER_TICKS = 30;
+
     /** A worker that hangs this long no longer keeps others from taking over. */
     private static final int HUNG_TICKS = 60;
 
@@ -41,6 +47,9 @@ public final class ProjectionRunner<E> {
 
     /** The ticks for which the record has had that revision, and work to do. */
     private int stillTicks;
+
+    /** The ticks for which the record has had that revision, with or without work. */
+    private long unchangedTicks;
 
     private boolean reportedFailure;
     private boolean polling;
@@ -62,6 +71,7 @@ public final class ProjectionRunner<E> {
         }
         // While the shard does not answer, the owner cannot report either.
         stillTicks += polling ? 0 : 1;
+        unchangedTicks += polling ? 0 : 1;
         if (worker != null) {
             worker.stillTicks++;
         }
@@ -113,13 +123,16 @@ public final class ProjectionRunner<E> {
         if (known.revision() != revision || !(free || known.isBehind(view.end()))) {
             stillTicks = 0;
         }
+        unchangedTicks = known.revision() == revision ? unchangedTicks : 0;
+
         revision = known.revision();
         if (known.owner().equals(owner)) {
             return run(known);
         }
         stopWorker();
-        boolean claims =
-                restarted || stillTicks >= (free ? 0 : TAKEOVER_TICKS) + (access.leads(shard) ? 0 : FOLLOWER_TICKS);
+        boolean claims = restarted
+                || (unchangedTicks >= IDLE_TAKEOVER_TICKS && access.leads(shard))
+                || stillTicks >= (free ? 0 : TAKEOVER_TICKS) + (access.leads(shard) ? 0 : FOLLOWER_TICKS);
         // A handler that hangs would otherwise take one thread after another.
         return claims && workerEnded.isDone()
                 ? report(known.ownedBy(owner)).thenApply(done -> true)

@@ -23,6 +23,9 @@ final class ProjectionWorker<E> {
     private static final String LOADING = "loading";
     private static final int BATCH_MAX = 1_024;
 
+    /** Each empty page has waited for {@link FeedCursor#TIMEOUT}. */
+    private static final int EMPTY_PAGES_PER_CHECK = 3;
+
     private final ProjectionRunner<E> runner;
     private final ProjectionSpec<E> spec;
     private final int shard;
@@ -48,6 +51,7 @@ final class ProjectionWorker<E> {
     private @Nullable String expired;
 
     private int batch = 1;
+    private long emptyPages;
     private boolean inTarget;
     private boolean reachesTarget;
     private boolean stopped;
@@ -166,8 +170,13 @@ final class ProjectionWorker<E> {
         pending.addAll(items);
         if (resets || !items.isEmpty()) {
             write();
+            return;
+        }
+        progressed();
+        if (target.opensFreely() && ++emptyPages % EMPTY_PAGES_PER_CHECK == 0) {
+            // The target may have lost writes, or have some from a node with another history of the group.
+            resume();
         } else {
-            progressed();
             proceed();
         }
     }

@@ -11,6 +11,11 @@ public interface Target<E> {
     /** Returns the stored position, or an empty text. It is called first, and again after each failure. */
     String open() throws Exception;
 
+    /** Whether {@link #open} is cheap and fences no other node, so that an idle projection may repeat it. */
+    default boolean opensFreely() {
+        return true;
+    }
+
     /**
      * Applies items and stores a position, all or nothing. It must fail unless the stored position is still
      * {@code from}.

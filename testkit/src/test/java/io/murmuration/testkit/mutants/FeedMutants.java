@@ -52,6 +52,18 @@ final class FeedMutants {
                 Mutant.of("state is loaded without a reset", SOURCE, "a rebuilt projection counts twice")
                         .patch("actor/feed/ProjectionWorker.java", "boolean first = resets;", "boolean first = false;")
                         .withFaults(FEED + "LOSS")
-                        .caughtBy("EVENT_ONCE"));
+                        .caughtBy("EVENT_ONCE"),
+                Mutant.of("idle projection trusts its target", SOURCE, "it keeps the events of a lost history")
+                        .patch("actor/feed/ProjectionWorker.java", "target.opensFreely() &&", "false &&")
+                        .withFaults(SHARDS + FEED + "RESTORE_BACKUP,LOST_MAJORITY")
+                        .from(38)
+                        .caughtBy("EVENT_ONCE"),
+                Mutant.of(
+                                "idle shard keeps an owner that is gone",
+                                SOURCE,
+                                "no node notices that a restore has lost events")
+                        .patch("actor/feed/ProjectionRunner.java", "unchangedTicks >= IDLE_TAKEOVER_TICKS", "false")
+                        .caughtByUnitTest("io.murmuration.actor.feed.ProjectionRunnerTest"
+                                + "#onlyTheLeaderTakesOverAnIdleShardAndNotAtOnce"));
     }
 }
