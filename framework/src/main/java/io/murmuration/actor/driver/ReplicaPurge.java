@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaPurge {
     /** The stages of the first phase in their order, and that of the second. */
     private enum Stage {
-        CATCH_UP("It has not applied the start of the purge yet."),
+        CATCH_UP("It has not applied the start of the purge yet. If that lasts, run murmuration explain on it."),
         SETTLE(""),
         MARK("It waits for its journal."),
         WRITE("It writes its changes to its table."),

@@ -49,14 +49,17 @@ final class ServicePurges {
         calm = true;
     }
 
-    /** Requires a purge of the recovered service to succeed. */
-    void demand() {
+    /**
+     * Requires a purge of the recovered service to succeed. It waits for the operator to erase a member whose disk was
+     * rolled back.
+     */
+    void demand(ServiceRecovery recovery) {
         engine.runUntil(Math.max(engine.now(), busyUntil));
         List<String> failures = new ArrayList<>();
         int timeouts = 2 * SimTableDisk.RELEASE_TIMEOUTS;
         start(random.pick(simulation.nodes()), timeouts * timeout, failures::add);
-        for (int waited = 0; failures.isEmpty() && waited < 2 * timeouts; waited++) {
-            engine.runFor(timeout);
+        for (int waited = 0; failures.isEmpty() && waited < timeouts; waited++) {
+            recovery.attend();
         }
         if (!failures.equals(List.of(""))) {
             throw Invariant.LIVENESS.violatedBy("A purge ended with " + failures + " although all faults have ended.");

@@ -117,9 +117,14 @@ final class ServiceRecovery {
             if (engine.now() - Math.max(began, remediedAt) > nanos || engine.now() - began > 10 * nanos) {
                 throw invariant.violatedBy(why + " " + (engine.now() - began) / timeout + " T later." + replicas());
             }
-            engine.runFor(2 * timeout);
-            groups().forEach(this::remedy);
+            attend();
         }
+    }
+
+    /** Lets two election timeouts pass, and applies the remedies that are due. */
+    void attend() {
+        engine.runFor(2 * timeout);
+        groups().forEach(this::remedy);
     }
 
     private IntStream groups() {

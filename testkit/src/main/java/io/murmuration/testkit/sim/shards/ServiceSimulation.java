@@ -172,10 +172,11 @@ public final class ServiceSimulation {
         tables.calm();
         faults.calm();
         purges.calm();
-        new ServiceRecovery(this, faults.operator()).demand();
+        ServiceRecovery recovery = new ServiceRecovery(this, faults.operator());
+        recovery.demand();
         projections.demand();
         if (purging) {
-            purges.demand();
+            purges.demand(recovery);
         }
         if (run.waiters() > 0) {
             new WaitLiveness(this, waiters, faults.operator(), this::anyCommand).demand();
