@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Joins the parts of an event that needs several pages. Not thread-safe. */
 final class EventParts {
+
+    /** A remote client asks the members in turn, so the one that sent the first part usually answers again. */
+    static final int MISSES_MAX = 32;
+
+    private int misses;
     private ByteArrayOutputStream received = new ByteArrayOutputStream();
     private Optional<FeedQuery.Large> event = Optional.empty();
 
@@ -24,9 +29,12 @@ final class EventParts {
             return page.rows();
         }
         if (size() > 0 && !page.partOf().equals(event)) {
-            clear();
+            if (++misses == MISSES_MAX) {
+                clear();
+            }
             return null;
         }
+        misses = 0;
         event = page.partOf();
         received.writeBytes(page.rows().get(0));
         if (size() < event.get().bytes()) {

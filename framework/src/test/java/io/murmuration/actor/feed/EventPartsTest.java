@@ -15,10 +15,19 @@ final class EventPartsTest {
     @Test
     void startsAgainIfAnotherReplicaHasEncodedTheEventDifferently() {
         assertThat(addNextOf(new byte[] {1, 2})).isNull();
-        assertThat(addNextOf(new byte[] {2, 1})).isNull();
+        for (int miss = 0; miss < EventParts.MISSES_MAX; miss++) {
+            assertThat(addNextOf(new byte[] {2, 1})).isNull();
+        }
         assertThat(addNextOf(new byte[] {2, 1})).isNull();
         assertThat(addNextOf(new byte[] {2, 1})).containsExactly(new byte[] {2, 1});
         assertThat(parts.size()).isZero();
+    }
+
+    @Test
+    void completesWhileDifferentEncodingsAlternate() {
+        assertThat(addNextOf(new byte[] {1, 2})).isNull();
+        assertThat(addNextOf(new byte[] {2, 1})).isNull();
+        assertThat(addNextOf(new byte[] {1, 2})).containsExactly(new byte[] {1, 2});
     }
 
     private List<byte[]> addNextOf(byte[] row) {
