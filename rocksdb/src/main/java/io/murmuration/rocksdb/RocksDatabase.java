@@ -29,6 +29,7 @@ final class RocksDatabase implements TableEngine.Database {
     private final FullCompaction compaction;
     final long slowStepNanos;
     private final EmptyRanges empty = new EmptyRanges();
+    private final LevelSizing levels = new LevelSizing();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
     /** A scan of the whole table must not evict the entities that are in use. */
@@ -116,6 +117,7 @@ final class RocksDatabase implements TableEngine.Database {
                 }
             }
             db.write(unlogged, batch);
+            levels.written(batch.getDataSize());
         } catch (RocksDBException e) {
             throw failure(e);
         } finally {
@@ -127,6 +129,7 @@ final class RocksDatabase implements TableEngine.Database {
     public void checkpoint(Path directory) {
         try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true);
                 Checkpoint checkpoint = Checkpoint.create(db)) {
+            levels.adjust(db);
             db.flush(waiting);
             checkpoint.createCheckpoint(directory.toString());
         } catch (RocksDBException e) {

@@ -103,9 +103,7 @@ public final class RocksDbEngine implements TableEngine {
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 // Every snapshot adds a small file. Merging more of them at once rewrites the rest less often.
                 .setLevel0FileNumCompactionTrigger(8)
-                // With scattered keys, each such merge rewrites the whole next level. By default that has 256 MiB, so
-                // a command would cost more and more until a shard has outgrown it.
-                .setMaxBytesForLevelBase(8 * MIB)
+                .setMaxBytesForLevelBase(LevelSizing.BYTES_MIN)
                 .setTargetFileSizeBase(8 * MIB)
                 .setTargetFileSizeMultiplier(2)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors() / 2))

@@ -21,13 +21,23 @@ import org.junit.jupiter.api.io.TempDir;
 final class WriteAmplificationTest {
     @Test
     void smallSnapshotsWithScatteredKeysDoNotKeepRewritingTheWholeTable(@TempDir Path directory) throws IOException {
+        assertThat(amplification(directory, 32 << 20, 160, 250)).isLessThan(9);
+    }
+
+    @Test
+    void largeSnapshotsAreNotEachMergedThroughAllLevels(@TempDir Path directory) throws IOException {
+        assertThat(amplification(directory, 192 << 20, 12, 8_000)).isLessThan(4);
+    }
+
+    /** Divides the bytes that reach the disk by those of the resulting table. */
+    private static double amplification(Path directory, long memoryBytes, int snapshots, int rows) throws IOException {
         Random random = new Random(1);
-        try (RocksDbEngine engine = new RocksDbEngine(32 << 20);
+        try (RocksDbEngine engine = new RocksDbEngine(memoryBytes);
                 RocksDatabase table = (RocksDatabase) engine.create(directory.resolve("table"))) {
             long before = bytesWritten();
-            for (int snapshot = 0; snapshot < 160; snapshot++) {
+            for (int snapshot = 0; snapshot < snapshots; snapshot++) {
                 table.write(Stream.generate(() -> new Row(bytes(random, 16), bytes(random, 2_000)))
-                        .limit(250)
+                        .limit(rows)
                         .toList());
                 Path checkpoint = directory.resolve("checkpoint-" + snapshot);
                 table.checkpoint(checkpoint);
@@ -37,7 +47,7 @@ final class WriteAmplificationTest {
                                 && table.property("rocksdb.num-running-compactions") == 0);
             }
 
-            assertThat((double) (bytesWritten() - before) / table.diskBytes()).isLessThan(9);
+            return (double) (bytesWritten() - before) / table.diskBytes();
         }
     }
 
