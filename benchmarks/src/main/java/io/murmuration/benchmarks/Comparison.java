@@ -326,6 +326,8 @@ final class Comparison implements Callable<Integer> {
             }
         }
         List<Window> windows = new ArrayList<>();
+        // A follower has not compiled the code of a leader, and would lead several times slower for many windows.
+        Map<Driver, String> leaders = new HashMap<>();
         Map<Window.Work, List<Window>> alike = new LinkedHashMap<>();
         for (int pass = 0; pass < repeat; pass++) {
             for (Load load : measured()) {
@@ -334,6 +336,13 @@ final class Comparison implements Callable<Integer> {
                             .filter(each -> !each.equals(next) && pauses(each))
                             .toList();
                     Window window = Driver.pauseDuring(idle, () -> next.measure(load, seconds, othersMax));
+                    String before = leaders.put(next, window.leader());
+                    if (before != null && !before.equals(window.leader())) {
+                        out.printf(
+                                "The leader of %s changed in the next row. Warming the new one up.%n", next.system());
+                        warmUp(next, warmUp / 2);
+                        leaders.remove(next);
+                    }
                     windows.add(window);
                     alike.computeIfAbsent(window.work(), any -> new ArrayList<>())
                             .add(window);

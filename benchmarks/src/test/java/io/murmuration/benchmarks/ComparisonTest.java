@@ -80,6 +80,31 @@ final class ComparisonTest {
     }
 
     @Test
+    void warmsUpANewLeaderBeforeTheNextWindow() throws Exception {
+        // The fourth request moves the leader, and the result of each request is its number.
+        String moving =
+                DRIVER.replace("printf", "i=$((i + 1)); n=$i; printf").replace("\"term\":4", "\"leader\":'$((i / 4))'");
+
+        assertThat(Comparison.run(
+                        new PrintWriter(out, true),
+                        new PrintWriter(errors, true),
+                        "--with=slow",
+                        "--loads=1",
+                        "--warm-up=2",
+                        "--repeat=3",
+                        "--seconds=1",
+                        "--",
+                        "sh",
+                        "-c",
+                        moving))
+                .isZero();
+
+        assertThat(pairs().get(0).get("windows").findValuesAsText("perSecond"))
+                .containsExactly("3", "3", "4", "4", "6", "6");
+        assertThat(out.toString()).containsOnlyOnce("The leader of murmuration changed");
+    }
+
+    @Test
     void repeatsTheComparisonAtEachRoundTrip() throws Exception {
         assertThat(run("slow", "--loads=1", "--rtt=1,20")).isZero();
 
