@@ -3,13 +3,16 @@ package io.murmuration.actor;
 import io.murmuration.actor.dispatch.EventLoop;
 import io.murmuration.actor.dispatch.ShortTimers;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a burst of requests in one batch. Callers that are answered together tend to ask again together, and the first
  * of them would otherwise take a whole round alone while the rest wait for the next. So after a batch of answers, the
- * Gateway is not notified until as many requests have arrived or a {@linkplain ShortTimers timer} has fired. Traffic
- * that does not come in bursts only gains latency from that, so gathering then backs off exponentially.
+ * Gateway is not notified until as many requests have arrived, or they stop arriving. Traffic that does not come in
+ * bursts only gains latency from that, so gathering then backs off exponentially.
+ *
+ * <p>A slow machine or a cold JVM stretches bursts and rounds alike, so the limits grow with the last round.
  *
  * <p>To the protocol, this is only a caller that asks later. {@link #holds} is thread-safe; the Gateway calls the rest.
  */
@@ -25,20 +28,34 @@ final class Gathering {
 
     static final long BURST_NANOS_EACH = 5_000;
 
+    /** A longer round counts as this long. A gathering lasts up to one round, and half a round is still a burst. */
+    static final long ROUND_NANOS_MAX = 20_000_000;
+
     /** The most batches of answers to ignore after a gathering without a burst. */
     static final int SKIPS_MAX = 63;
 
     private final AtomicInteger awaited = new AtomicInteger();
     private final Runnable notifyGateway;
+    private final Runnable timer = this::onTimer;
+    private final LongSupplier clock;
+
+    /** When the latest request was made. */
+    private volatile long askedAt;
 
     /** The timers of the gathering in progress, or null. */
-    private @Nullable ShortTimers timers;
+    private volatile @Nullable ShortTimers timers;
 
-    private long beganAt;
+    // Volatile, because the timer can run on another thread than the Gateway after a stall.
+    private volatile long beganAt;
+    private volatile int expected;
+    private volatile long roundNanos;
+    private volatile boolean expired;
     private int penalty;
     private int skips;
 
-    Gathering(Runnable notifyGateway) {
+    Gathering(Runnable notifyGateway, LongSupplier clock) {
+        this.clock = clock;
+        this.askedAt = clock.getAsLong();
         this.notifyGateway = notifyGateway;
     }
 
@@ -52,14 +69,37 @@ final class Gathering {
             skips--;
             return;
         }
-        beganAt = System.nanoTime();
+        beganAt = clock.getAsLong();
+        roundNanos = Math.min(beganAt - askedAt, ROUND_NANOS_MAX);
+        expired = false;
         timers = loop.timers();
-        timers.start(notifyGateway);
-        awaited.set(Math.min(callers, AWAITED_MAX));
+        loop.timers().start(timer);
+        expected = Math.min(callers, AWAITED_MAX);
+        awaited.set(expected);
+    }
+
+    private void onTimer() {
+        ShortTimers running = timers;
+        if (running != null && !isOverdue()) {
+            running.start(timer);
+            return;
+        }
+        // A request may still arrive before the Gateway reads, and no timer would end the gathering after that.
+        expired = true;
+        notifyGateway.run();
+    }
+
+    /** Waiting for the first request delays no caller, so only a gap after it ends the gathering early. */
+    private boolean isOverdue() {
+        long now = clock.getAsLong();
+
+        return now - beganAt >= Math.max(ShortTimers.DELAY_NANOS, roundNanos)
+                || (awaited.get() < expected && now - askedAt >= ShortTimers.DELAY_NANOS);
     }
 
     /** Counts a request that is already in the inbox, and returns whether it waits for more. */
-    boolean holds() {
+    boolean holds(long requestedAt) {
+        askedAt = requestedAt;
         return awaited.get() > 0 && awaited.decrementAndGet() > 0;
     }
 
@@ -68,10 +108,10 @@ final class Gathering {
      * behind.
      */
     End end() {
-        if (timers == null || (awaited.get() > 0 && System.nanoTime() - beganAt < ShortTimers.DELAY_NANOS)) {
+        if (timers == null || (awaited.get() > 0 && !expired && !isOverdue())) {
             return End.NONE;
         }
-        timers.cancel(notifyGateway);
+        timers.cancel(timer);
         timers = null;
         return awaited.getAndSet(0) > 0 ? End.OVERDUE : End.COMPLETE;
     }
@@ -84,7 +124,7 @@ final class Gathering {
 
     /** Records for how long the gathering that has just ended held the first of its requests. */
     void held(int requests, long nanos) {
-        if (nanos > BURST_NANOS + requests * BURST_NANOS_EACH) {
+        if (nanos > Math.max(BURST_NANOS + requests * BURST_NANOS_EACH, roundNanos / 2)) {
             penalty = Math.min(2 * penalty + 1, SKIPS_MAX);
             skips = penalty;
         } else {

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Queues callers' requests until their Gateway reads them. The Gateway is notified once, however many requests arrive
@@ -22,7 +23,8 @@ public final class RequestInbox {
     private final GatewayMessage.Mail mail = new GatewayMessage.Mail(this);
     private final Queue<Asked> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean notified = new AtomicBoolean();
-    private final Gathering gathering = new Gathering(this::notifyGateway);
+    private final Gathering gathering;
+    private final LongSupplier clock;
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
 
@@ -33,6 +35,12 @@ public final class RequestInbox {
      * @param bytesMax the size above which further requests are refused
      */
     public RequestInbox(Consumer<GatewayMessage> gateway, long bytesMax) {
+        this(gateway, bytesMax, System::nanoTime);
+    }
+
+    RequestInbox(Consumer<GatewayMessage> gateway, long bytesMax, LongSupplier clock) {
+        this.clock = clock;
+        this.gathering = new Gathering(this::notifyGateway, clock);
         this.gateway = gateway;
         this.bytesMax = bytesMax;
     }
@@ -44,7 +52,7 @@ public final class RequestInbox {
         }
         bytes.addAndGet(size(asked));
         waiting.add(asked);
-        if (!needsRound(asked) || !gathering.holds()) {
+        if (!needsRound(asked) || !gathering.holds(asked.askedAt())) {
             notifyGateway();
         }
         return true;
@@ -104,7 +112,7 @@ public final class RequestInbox {
             firstAt = read++ == 0 ? lastAt : firstAt;
         }
         if (end != Gathering.End.NONE && read > 0) {
-            gathering.held(read, (end == Gathering.End.COMPLETE ? lastAt : System.nanoTime()) - firstAt);
+            gathering.held(read, (end == Gathering.End.COMPLETE ? lastAt : clock.getAsLong()) - firstAt);
         }
         bytes.addAndGet(-size);
         if (!waiting.isEmpty()) {

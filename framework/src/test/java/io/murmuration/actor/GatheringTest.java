@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
@@ -23,7 +24,8 @@ import org.junit.jupiter.api.Test;
 final class GatheringTest {
     private final EventLoop loop = new EventLoop(Thread::new);
     private final TestInbox<GatewayMessage> gateway = TestInbox.create();
-    private final RequestInbox inbox = new RequestInbox(gateway.getRef()::tell, 1 << 30);
+    private final AtomicLong now = new AtomicLong();
+    private final RequestInbox inbox = new RequestInbox(gateway.getRef()::tell, 1 << 30, now::get);
 
     GatheringTest() throws IOException {
         loop.start();
@@ -48,7 +50,8 @@ final class GatheringTest {
             inbox.answering(answered);
             int offered = 0;
             while (!gateway.hasMessages()) {
-                inbox.offer(command(apartNanos * offered++));
+                inbox.offer(command(now.addAndGet(apartNanos)));
+                offered++;
             }
             gateway.receiveMessage();
             inbox.read(asked -> {});
@@ -73,6 +76,50 @@ final class GatheringTest {
 
         IntStream.range(0, Gathering.SKIPS_MAX).forEach(round -> commandsUntilNotified(10, 0));
         assertThat(commandsUntilNotified(10, 0)).isEqualTo(10);
+    }
+
+    @Test
+    void requestsWithinHalfOfASlowRoundAreABurst() {
+        for (int round = 0; round < 10; round++) {
+            now.addAndGet(1_000_000);
+            assertThat(commandsUntilNotified(10, 40_000)).isEqualTo(10);
+        }
+    }
+
+    /** Advances the clock, lets the gathering's timer fire, and returns whether the Gateway is notified. */
+    private boolean isNotifiedAfter(long nanos) {
+        now.addAndGet(nanos);
+        for (int tick = 0; tick < 2; tick++) {
+            CompletableFuture<Boolean> fired = new CompletableFuture<>();
+            loop.timers().start(() -> fired.complete(true));
+            fired.join();
+        }
+        return gateway.hasMessages();
+    }
+
+    private void answerAfterARoundOf(long nanos) {
+        now.addAndGet(nanos);
+        CompletableFuture.runAsync(() -> inbox.answering(200), loop).join();
+    }
+
+    @Test
+    void waitsForSlowCallersButReleasesALoneRequestAfterAShortGap() {
+        answerAfterARoundOf(10_000_000);
+        assertThat(isNotifiedAfter(3_000_000)).isFalse();
+        inbox.offer(command(now.get()));
+        assertThat(isNotifiedAfter(499_000)).isFalse();
+        assertThat(isNotifiedAfter(1_000)).isTrue();
+    }
+
+    @Test
+    void aSteadyStreamIsHeldForTwentyMillisecondsAtMost() {
+        answerAfterARoundOf(60_000_000_000L);
+        int held = 0;
+        do {
+            inbox.offer(command(now.get()));
+            held++;
+        } while (!isNotifiedAfter(400_000));
+        assertThat(held).isEqualTo(50);
     }
 
     @Test
@@ -105,7 +152,7 @@ final class GatheringTest {
             Gathering.End unused = self.get(0).end();
             released.release(arrived.getAndSet(0));
         };
-        Gathering gathering = new Gathering(() -> loop.execute(read));
+        Gathering gathering = new Gathering(() -> loop.execute(read), System::nanoTime);
         self.add(gathering);
 
         for (int round = 0; round < 300; round++) {
@@ -114,7 +161,7 @@ final class GatheringTest {
             loop.execute(() -> gathering.answering(answered));
             for (int caller = 0; caller < returning; caller++) {
                 arrived.incrementAndGet();
-                if (!gathering.holds()) {
+                if (!gathering.holds(System.nanoTime())) {
                     loop.execute(read);
                 }
             }
