@@ -29,7 +29,7 @@ final class PeerDriver {
     /** Unmeasured load before each window, as a share of its length, because the system was idle or paused. */
     private static final double SETTLE_SHARE = 0.15;
     /** The time that a killed node gets to start and catch up. */
-    private static final Duration REJOIN = Duration.ofSeconds(8);
+    private static final Duration REJOIN = Duration.ofSeconds(18);
     /** etcd allows 128 operations in a transaction. */
     private static final int FILL_BATCH = 125;
 
