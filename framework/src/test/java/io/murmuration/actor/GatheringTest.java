@@ -112,6 +112,20 @@ final class GatheringTest {
     }
 
     @Test
+    void aRequestBetweenTheLastTimerAndTheReadDoesNotProlongTheGathering() {
+        answerAfterARoundOf(10_000_000);
+        inbox.offer(command(now.get()));
+        assertThat(isNotifiedAfter(500_000)).isTrue();
+        inbox.offer(command(now.get()));
+        gateway.receiveMessage();
+        CompletableFuture.runAsync(() -> inbox.read(asked -> {}), loop).join();
+
+        inbox.offer(command(now.get()));
+
+        assertThat(gateway.hasMessages()).isTrue();
+    }
+
+    @Test
     void aSteadyStreamIsHeldForTwentyMillisecondsAtMost() {
         answerAfterARoundOf(60_000_000_000L);
         int held = 0;
