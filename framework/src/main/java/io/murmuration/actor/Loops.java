@@ -2,11 +2,9 @@ package io.murmuration.actor;
 
 import com.typesafe.config.Config;
 import io.murmuration.actor.dispatch.EventLoopGroup;
-import java.util.List;
-import java.util.concurrent.AbstractExecutorService;
+import io.murmuration.actor.dispatch.ForwardingExecutor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
@@ -17,8 +15,7 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
  * @deprecated Let the dispatcher inherit its {@code executor} from {@code reference.conf}.
  */
 @Deprecated(since = "0.2.0")
-public final class Loops extends AbstractExecutorService {
-    private final ExecutorService loops;
+public final class Loops extends ForwardingExecutor {
 
     /** The released constructor. */
     Loops(int threads, ThreadFactory factory) {
@@ -26,37 +23,7 @@ public final class Loops extends AbstractExecutorService {
     }
 
     private Loops(ExecutorService loops) {
-        this.loops = loops;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-        loops.execute(task);
-    }
-
-    @Override
-    public void shutdown() {
-        loops.shutdown();
-    }
-
-    @Override
-    public List<Runnable> shutdownNow() {
-        return loops.shutdownNow();
-    }
-
-    @Override
-    public boolean isShutdown() {
-        return loops.isShutdown();
-    }
-
-    @Override
-    public boolean isTerminated() {
-        return loops.isTerminated();
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
-        return loops.awaitTermination(timeout, unit);
+        super(loops);
     }
 
     /** Created by Pekko for a dispatcher whose {@code executor} names it. */

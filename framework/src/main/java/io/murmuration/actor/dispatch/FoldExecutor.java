@@ -1,11 +1,8 @@
 package io.murmuration.actor.dispatch;
 
 import com.typesafe.config.Config;
-import java.util.List;
-import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
@@ -14,43 +11,17 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
  * Executes folds and queries for their dispatcher, through a {@link UserCodeExecutor} that falls back to an
  * {@link ElasticPool}.
  */
-public class FoldExecutor extends AbstractExecutorService {
-    private final ExecutorService pool;
+public class FoldExecutor extends ForwardingExecutor {
     private final UserCodeExecutor userCode;
 
     protected FoldExecutor(ExecutorService pool) {
-        this.pool = pool;
+        super(pool);
         this.userCode = new UserCodeExecutor(pool);
     }
 
     @Override
     public void execute(Runnable task) {
         userCode.execute(task);
-    }
-
-    @Override
-    public void shutdown() {
-        pool.shutdown();
-    }
-
-    @Override
-    public List<Runnable> shutdownNow() {
-        return pool.shutdownNow();
-    }
-
-    @Override
-    public boolean isShutdown() {
-        return pool.isShutdown();
-    }
-
-    @Override
-    public boolean isTerminated() {
-        return pool.isTerminated();
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
-        return pool.awaitTermination(timeout, unit);
     }
 
     /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.FoldExecutor$Configurator"}. */

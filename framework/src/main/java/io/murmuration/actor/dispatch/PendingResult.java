@@ -48,20 +48,6 @@ public final class PendingResult {
         return claimed.compareAndSet(false, true) ? new Claim(this) : null;
     }
 
-    void complete(Object value) {
-        Claim claim = claim();
-        if (claim != null) {
-            claim.complete(value);
-        }
-    }
-
-    void fail(Throwable failure) {
-        Claim claim = claim();
-        if (claim != null) {
-            claim.fail(failure);
-        }
-    }
-
     /** Whether the result has been claimed. It may not be complete yet. */
     public boolean isSettled() {
         return claimed.get();

@@ -1,11 +1,8 @@
 package io.murmuration.actor.dispatch;
 
 import com.typesafe.config.Config;
-import java.util.List;
-import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
@@ -15,46 +12,20 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
  * that loop, so a message travels between a group and the socket without waking another thread. Any other runs on an
  * {@link ElasticPool}, which keeps the application's own connections off the loops.
  */
-public final class RemotingExecutor extends AbstractExecutorService {
-    private final ExecutorService pool;
+public final class RemotingExecutor extends ForwardingExecutor {
 
     RemotingExecutor(ExecutorService pool) {
-        this.pool = pool;
+        super(pool);
     }
 
     @Override
     public void execute(Runnable task) {
         EventLoop loop = EventLoop.current();
         if (loop == null) {
-            pool.execute(task);
+            super.execute(task);
         } else {
             loop.executeRemoting(task);
         }
-    }
-
-    @Override
-    public void shutdown() {
-        pool.shutdown();
-    }
-
-    @Override
-    public List<Runnable> shutdownNow() {
-        return pool.shutdownNow();
-    }
-
-    @Override
-    public boolean isShutdown() {
-        return pool.isShutdown();
-    }
-
-    @Override
-    public boolean isTerminated() {
-        return pool.isTerminated();
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
-        return pool.awaitTermination(timeout, unit);
     }
 
     /** Instantiated by Pekko for {@code executor = "io.murmuration.actor.dispatch.RemotingExecutor$Configurator"}. */

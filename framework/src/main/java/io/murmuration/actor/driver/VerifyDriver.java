@@ -68,12 +68,10 @@ public final class VerifyDriver {
         return running.size() >= RUNNING_MAX;
     }
 
-    /** Starts a comparison with a random id. {@code done} is called once, at most one tick after the deadline. */
-    public void start(UUID id, Collection<String> contacts, long deadline, Consumer<HashCollector.Result> done) {
-        start(id, contacts, deadline, progress -> {}, done);
-    }
-
-    /** Also passes {@link HashCollector#progress} on at each tick. */
+    /**
+     * Starts a comparison with a random id. {@code done} is called once, at most one tick after the deadline, and
+     * {@code progress} receives {@link HashCollector#progress} at each tick.
+     */
     public void start(
             UUID id,
             Collection<String> contacts,
