@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.murmuration</groupId>
@@ -18,6 +19,19 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <url>${release.url}</url>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false"
+       child.scm.developerConnection.inherit.append.path="false">
+    <url>${release.url}</url>
+    <connection>scm:git:${release.url}.git</connection>
+    <developerConnection>scm:git:${release.url}.git</developerConnection>
+  </scm>
+  <developers>
+    <developer>
+      <name>The Murmuration maintainers</name>
+      <url>${release.url}</url>
+    </developer>
+  </developers>
 
   <modules>
     <module>bom</module>
@@ -155,6 +169,8 @@
     <javadoc.phase>none</javadoc.phase>
     <staging.phase>none</staging.phase>
     <staging.repository>${maven.multiModuleProjectDirectory}/${build.folder}/staging</staging.repository>
+    <!-- The web address of the git repository, which the profile "release" requires. -->
+    <release.url/>
 
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -163,6 +179,7 @@
     <spotless.version>3.11.0</spotless.version>
     <maven-enforcer-plugin.version>3.6.3</maven-enforcer-plugin.version>
     <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
+    <maven-gpg-plugin.version>3.2.8</maven-gpg-plugin.version>
     <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
@@ -814,6 +831,83 @@
       <properties>
         <javadoc.phase>package</javadoc.phase>
       </properties>
+    </profile>
+    <profile>
+      <!-- Deploys what Maven Central requires to target/release. CONTRIBUTING.md has the command. -->
+      <id>release</id>
+      <properties>
+        <javadoc.phase>package</javadoc.phase>
+        <maven.install.skip>true</maven.install.skip>
+        <altDeploymentRepository>release::file:${maven.multiModuleProjectDirectory}/target/release</altDeploymentRepository>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>release.url</property>
+                      <regex>https://\S+</regex>
+                      <regexMessage>Maven Central requires the address of the git repository. Add -Drelease.url=https://HOST/PATH.</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Writes the address into the published POMs, where a property from the command line has no value. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <version>${flatten-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>flatten</id>
+                <phase>process-resources</phase>
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <updatePomFile>true</updatePomFile>
+                  <flattenMode>resolveCiFriendliesOnly</flattenMode>
+                  <pomElements>
+                    <description>expand</description>
+                    <url>expand</url>
+                    <licenses>expand</licenses>
+                    <scm>expand</scm>
+                    <developers>expand</developers>
+                  </pomElements>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>${maven-gpg-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>sign</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+                <configuration>
+                  <skip>${unpublished}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Error Prone stops at the first class with an error. With "lint", this profile lists the findings of all classes. -->

@@ -131,6 +131,8 @@
             <configuration>
               <outputDirectory>${project.build.directory}</outputDirectory>
               <updatePomFile>true</updatePomFile>
+              <!-- Takes the other elements from the profile "release", but not its mode, which keeps the parent. -->
+              <flattenMode combine.self="override"/>
               <pomElements>
                 <name>keep</name>
                 <description>keep</description>

@@ -40,7 +40,11 @@ final class Child implements AutoCloseable {
 
     /** Waits for the exit, checks its code and returns the output. */
     String awaitExit(int code) throws IOException, InterruptedException {
-        boolean exited = process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        return awaitExit(code, TIMEOUT);
+    }
+
+    String awaitExit(int code, Duration timeout) throws IOException, InterruptedException {
+        boolean exited = process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS);
         assertThat(exited).as("exited; output:%n%s", output()).isTrue();
         assertThat(process.exitValue()).as("exit code; output:%n%s", output()).isEqualTo(code);
         return output();
