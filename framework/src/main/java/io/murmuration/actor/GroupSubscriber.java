@@ -10,5 +10,5 @@ public interface GroupSubscriber extends Subscriber {
      * @param version increases with each change
      * @param change the leader and members that the Gateway knows
      */
-    void told(long version, GroupChange change);
+    void onChange(long version, GroupChange change);
 }

@@ -85,7 +85,7 @@ final class DocsPage {
 
     private HttpResponse load(String path) {
         File file = Objects.requireNonNull(FILES.get(path));
-        Optional<String> folder = file.inWebjar() ? webjarFolder() : Optional.of(OWN);
+        Optional<String> folder = file.inWebjar() ? webjarDirectory() : Optional.of(OWN);
         return folder.flatMap(found -> read(found + file.name()))
                 .map(bytes -> Endpoint.UNCACHED
                         .addHeader(RawHeader.create("Content-Security-Policy", POLICY))
@@ -97,7 +97,7 @@ final class DocsPage {
                         .toResponse());
     }
 
-    private static Optional<String> webjarFolder() {
+    private static Optional<String> webjarDirectory() {
         return read(WEBJAR_PROPERTIES)
                 .flatMap(bytes -> new String(bytes, StandardCharsets.ISO_8859_1)
                         .lines()

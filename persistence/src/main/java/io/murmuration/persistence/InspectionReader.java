@@ -13,7 +13,7 @@ import io.murmuration.persistence.directory.Storage;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
 import io.murmuration.persistence.disk.VolumeEntries;
-import io.murmuration.persistence.journal.DamageSurvey;
+import io.murmuration.persistence.journal.CorruptionScan;
 import io.murmuration.persistence.journal.DurableMark;
 import io.murmuration.persistence.journal.JournalFiles;
 import io.murmuration.persistence.journal.JournalIndex;
@@ -24,8 +24,8 @@ import io.murmuration.persistence.journal.Segment;
 import io.murmuration.persistence.journal.SegmentHeader;
 import io.murmuration.persistence.journal.SegmentId;
 import io.murmuration.persistence.journal.SegmentWriter;
+import io.murmuration.persistence.snapshot.SnapshotDirectory;
 import io.murmuration.persistence.snapshot.SnapshotFile;
-import io.murmuration.persistence.snapshot.SnapshotFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -63,20 +63,20 @@ final class InspectionReader {
     InspectionReader(Disk disk, Path folder) {
         this.disk = disk;
         this.folder = folder;
-        this.journal = folder.resolve(Storage.JOURNAL_FOLDER);
+        this.journal = folder.resolve(Storage.JOURNAL_DIRECTORY);
     }
 
     /** Throws if the path is not a data directory, with a message that says which path to use. */
-    static void requireDataFolder(Disk disk, Path folder) throws IOException {
+    static void requireDataDirectory(Disk disk, Path folder) throws IOException {
         String wanted = " Specify the node's murmuration.data-dir, which contains " + Identity.FILE + ", "
-                + Storage.JOURNAL_FOLDER + " and " + Storage.SNAPSHOT_FOLDER + ".";
+                + Storage.JOURNAL_DIRECTORY + " and " + Storage.SNAPSHOT_DIRECTORY + ".";
         if (!disk.exists(folder)) {
             throw new StorageException("There is no directory " + folder + "." + wanted);
         }
         if (!disk.isFolder(folder)) {
             throw new StorageException(folder + " is a file, not a directory." + wanted);
         }
-        if (disk.isFolder(folder.resolve(Storage.JOURNAL_FOLDER)) || disk.exists(folder.resolve(Identity.FILE))) {
+        if (disk.isFolder(folder.resolve(Storage.JOURNAL_DIRECTORY)) || disk.exists(folder.resolve(Identity.FILE))) {
             return;
         }
         List<String> names = disk.list(folder);
@@ -113,7 +113,7 @@ final class InspectionReader {
                     Recovery.read(place, files.numbers(), DurableMark.read(disk, folder), accepted.exists());
             index = recovered.index();
             salvage = Salvage.counting(index);
-            DamageSurvey survey = DamageSurvey.of(place, files.numbers(), salvage);
+            CorruptionScan survey = CorruptionScan.of(place, files.numbers(), salvage);
             DamagedJournalException loss = accepted.exists() ? accepted.refusal() : recovered.lostEnd();
             if (loss != null && lostEnd == null) {
                 lostEnd = add(loss);
@@ -126,7 +126,7 @@ final class InspectionReader {
             describe(files, salvage, recovered.superseded());
         } catch (DamagedJournalException refusal) {
             salvage = Salvage.collecting(files.numbers());
-            lost = lost(DamageSurvey.of(place, files.numbers(), salvage));
+            lost = lost(CorruptionScan.of(place, files.numbers(), salvage));
             index = salvage.index();
             add(refusal);
             salvage.damages().forEach(this::add);
@@ -138,7 +138,7 @@ final class InspectionReader {
                 node, place, index, List.copyOf(segments), snapshots, List.copyOf(damages), lost, tornTail, lostEnd);
     }
 
-    private static List<Lost> lost(DamageSurvey survey) {
+    private static List<Lost> lost(CorruptionScan survey) {
         return survey.lost().stream()
                 .map(each -> new Lost(each.name(), each.from(), each.to()))
                 .toList();
@@ -229,15 +229,15 @@ final class InspectionReader {
     }
 
     private List<SnapshotEntry> snapshots() throws IOException {
-        Path snapshots = folder.resolve(Storage.SNAPSHOT_FOLDER);
+        Path snapshots = folder.resolve(Storage.SNAPSHOT_DIRECTORY);
         List<SnapshotEntry> found = new ArrayList<>();
         if (disk.isFolder(snapshots)) {
             for (String name :
                     VolumeEntries.listWithout(disk, snapshots).stream().sorted().toList()) {
-                SnapshotFolder.Name parsed = SnapshotFolder.Name.of(name);
+                SnapshotDirectory.Name parsed = SnapshotDirectory.Name.of(name);
                 if (parsed != null) {
                     found.add(snapshot(snapshots.resolve(name), parsed));
-                } else if (name.endsWith(SnapshotFolder.SUFFIX)) {
+                } else if (name.endsWith(SnapshotDirectory.SUFFIX)) {
                     damages.add(new Damage(
                             snapshots.resolve(name).toString(), 0, NOT_A_SNAPSHOTS_NAME, SNAPSHOT_NAME_REMEDY));
                 }
@@ -246,7 +246,7 @@ final class InspectionReader {
         return found;
     }
 
-    private SnapshotEntry snapshot(Path path, SnapshotFolder.Name name) throws IOException {
+    private SnapshotEntry snapshot(Path path, SnapshotDirectory.Name name) throws IOException {
         try (Disk.File file = disk.openForReading(path)) {
             long size = file.size();
             try {
@@ -255,7 +255,7 @@ final class InspectionReader {
                 StateReader state = new StateReader();
                 SnapshotFile.readBlocks(file, path, head, settings.checksums(), state::buffer, state::take);
                 return entry(path, name, head.withoutState().timestamp(), size, true, state.beginning());
-            } catch (SnapshotFile.DamagedSnapshotException e) {
+            } catch (SnapshotFile.CorruptSnapshotException e) {
                 damages.add(new Damage(path.toString(), e.offset(), e.finding(), SNAPSHOT_REMEDY));
                 return entry(path, name, 0, size, false, ByteBuffer.allocate(0));
             }
@@ -263,7 +263,7 @@ final class InspectionReader {
     }
 
     private static SnapshotEntry entry(
-            Path path, SnapshotFolder.Name name, long timestamp, long size, boolean intact, ByteBuffer beginning) {
+            Path path, SnapshotDirectory.Name name, long timestamp, long size, boolean intact, ByteBuffer beginning) {
         return new SnapshotEntry(
                 path.toString(),
                 name.persistenceId(),

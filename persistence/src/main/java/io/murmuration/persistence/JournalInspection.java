@@ -1,9 +1,9 @@
 package io.murmuration.persistence;
 
 import io.murmuration.persistence.directory.Storage;
+import io.murmuration.persistence.disk.DirectoryInUseException;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
-import io.murmuration.persistence.disk.FolderInUseException;
 import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.persistence.journal.Journal;
 import io.murmuration.persistence.journal.JournalIndex;
@@ -164,7 +164,7 @@ public final class JournalInspection implements AutoCloseable {
         Path absolute = folder.toAbsolutePath().normalize();
         Disk disk = new LocalDisk();
         try {
-            InspectionReader.requireDataFolder(disk, absolute);
+            InspectionReader.requireDataDirectory(disk, absolute);
             Path lockFile = absolute.resolve(Storage.LOCK_FILE);
             // A node creates the lock file first, so without it no node has begun to write here.
             Closeable lock = disk.exists(lockFile) ? LocalDisk.lockForReading(lockFile) : () -> {};
@@ -174,7 +174,7 @@ public final class JournalInspection implements AutoCloseable {
                 DiskIo.closeAfter(e, lock);
                 throw e;
             }
-        } catch (FolderInUseException e) {
+        } catch (DirectoryInUseException e) {
             throw new StorageException(
                     "The data directory " + absolute + " is in use: " + e.getMessage()
                             + ". Stop the other process, or copy the directory and inspect the copy.",

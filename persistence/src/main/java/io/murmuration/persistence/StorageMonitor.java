@@ -85,8 +85,8 @@ public final class StorageMonitor {
         }
         FileStore store = Files.getFileStore(storage.folder());
         return Optional.of(new Usage(
-                bytesIn(storage.folder().resolve(Storage.JOURNAL_FOLDER)),
-                bytesIn(storage.folder().resolve(Storage.SNAPSHOT_FOLDER)),
+                bytesIn(storage.folder().resolve(Storage.JOURNAL_DIRECTORY)),
+                bytesIn(storage.folder().resolve(Storage.SNAPSHOT_DIRECTORY)),
                 store.getUsableSpace(),
                 store.getTotalSpace()));
     }

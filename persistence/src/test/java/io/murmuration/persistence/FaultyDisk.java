@@ -1,7 +1,7 @@
 package io.murmuration.persistence;
 
+import io.murmuration.persistence.disk.DirectoryInUseException;
 import io.murmuration.persistence.disk.Disk;
-import io.murmuration.persistence.disk.FolderInUseException;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -260,7 +260,7 @@ public final class FaultyDisk implements Disk {
     public synchronized Closeable lock(Path file) throws IOException {
         return operate("lock", () -> {
             if (!locked.add(file)) {
-                throw new FolderInUseException(file + " is locked");
+                throw new DirectoryInUseException(file + " is locked");
             }
             return () -> locked.remove(file);
         });

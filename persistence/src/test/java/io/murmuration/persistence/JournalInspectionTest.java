@@ -520,7 +520,7 @@ final class JournalInspectionTest {
         try (Storage storage = open(disk, 400)) {
             storage.snapshots().save(new SnapshotRecord("s", 8, 1, null, SnapshotState.of(new byte[][] {{8}})));
         }
-        Path folder = FOLDER.resolve(Storage.SNAPSHOT_FOLDER);
+        Path folder = FOLDER.resolve(Storage.SNAPSHOT_DIRECTORY);
         byte[] content = disk.content(folder.resolve("s@8.snapshot"));
         disk.put(folder.resolve("s@9.snapshot"), content);
         disk.put(folder.resolve("t@8.snapshot"), content);
@@ -599,7 +599,7 @@ final class JournalInspectionTest {
     void refusesAMissingDataDirectoryWithAClearMessage() {
         FaultyDisk nothing = JournalScript.emptyDisk();
 
-        assertThatThrownBy(() -> InspectionReader.requireDataFolder(nothing, FOLDER))
+        assertThatThrownBy(() -> InspectionReader.requireDataDirectory(nothing, FOLDER))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("There is no directory " + FOLDER)
                 .hasMessageContaining("murmuration.data-dir");

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
 import io.murmuration.persistence.directory.Storage;
+import io.murmuration.persistence.disk.DirectoryInUseException;
 import io.murmuration.persistence.disk.Disk;
-import io.murmuration.persistence.disk.FolderInUseException;
 import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.persistence.journal.JournalFixture;
 import io.murmuration.persistence.snapshot.SnapshotRange;
@@ -219,7 +219,7 @@ final class StorageTest {
                 System.out.println("locked");
                 // Holds the lock until the parent has seen enough and closes this process, or for a minute.
                 new CountDownLatch(1).await(60, TimeUnit.SECONDS);
-            } catch (FolderInUseException e) {
+            } catch (DirectoryInUseException e) {
                 System.out.println("in use");
             }
         }

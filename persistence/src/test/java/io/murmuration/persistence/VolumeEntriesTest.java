@@ -10,7 +10,7 @@ import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.persistence.journal.DurableMark;
 import io.murmuration.persistence.journal.JournalFixture;
 import io.murmuration.persistence.journal.SegmentId;
-import io.murmuration.persistence.snapshot.SnapshotFolder;
+import io.murmuration.persistence.snapshot.SnapshotDirectory;
 import io.murmuration.persistence.snapshot.SnapshotRange;
 import io.murmuration.persistence.snapshot.SnapshotRecord;
 import io.murmuration.persistence.snapshot.SnapshotState;
@@ -61,7 +61,7 @@ final class VolumeEntriesTest {
     void entriesOfAMountedVolumeAreNeitherReportedAsCorruptionNorDeleted() throws Exception {
         List<Path> entries = mountVolumes();
 
-        try (LogCapture log = new LogCapture(SnapshotFolder.class)) {
+        try (LogCapture log = new LogCapture(SnapshotDirectory.class)) {
             try (Storage storage = open()) {
                 JournalFixture.write(storage, "a", 1, "one");
             }

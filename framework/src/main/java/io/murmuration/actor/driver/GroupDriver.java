@@ -240,9 +240,9 @@ public final class GroupDriver implements Bootstrap.Port {
         }
     }
 
-    private void toMonitor(Consumer<PeerMonitor> news) {
+    private void toMonitor(Consumer<PeerMonitor> action) {
         if (peers != null) {
-            peers.toMonitor(news);
+            peers.toMonitor(action);
         }
     }
 

@@ -107,9 +107,9 @@ final class PeerDriver implements PeerPort {
         }
     }
 
-    void toMonitor(Consumer<PeerMonitor> news) {
+    void toMonitor(Consumer<PeerMonitor> action) {
         if (monitor != null) {
-            news.accept(monitor);
+            action.accept(monitor);
         }
     }
 

@@ -248,26 +248,26 @@ public final class ReplicaLifecycle {
     // ---- running
 
     private void whileActive(GroupMessage message, GroupDriver driver) {
-        if (message instanceof GroupMessage.MembersAre news) {
-            run().members = news.members();
-            actors().logOnce(StartMode.risk(host.settings(), news.members()), true);
-        } else if (message instanceof GroupMessage.LevelIs news) {
-            featureLevel = news.level();
-        } else if (message instanceof GroupMessage.LeaderKnown news && news.known()) {
+        if (message instanceof GroupMessage.MembersAre update) {
+            run().members = update.members();
+            actors().logOnce(StartMode.risk(host.settings(), update.members()), true);
+        } else if (message instanceof GroupMessage.LevelIs update) {
+            featureLevel = update.level();
+        } else if (message instanceof GroupMessage.LeaderKnown update && update.known()) {
             joined();
         }
         if (concernsDriver(message)) {
             driver.receive(message);
         } else if (message instanceof SnapshotsMessage.Replaced) {
             reseeds = false;
-        } else if (message instanceof GroupMessage.MustHalt news && actors().running()) {
-            pendingHalt = news.halt();
+        } else if (message instanceof GroupMessage.MustHalt update && actors().running()) {
+            pendingHalt = update.halt();
             stop(StopReason.RESTART, "This replica halts and keeps its data.");
         } else if (message instanceof GroupMessage.Restart restart) {
             stop(StopReason.RESTART, restart.why());
-        } else if (message instanceof GroupMessage.Deleted news) {
-            driver.announceDeletion(news.index());
-            deleted(news.index());
+        } else if (message instanceof GroupMessage.Deleted update) {
+            driver.announceDeletion(update.index());
+            deleted(update.index());
         }
     }
 

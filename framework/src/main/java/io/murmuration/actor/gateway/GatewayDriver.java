@@ -239,13 +239,13 @@ public final class GatewayDriver implements ClientDriver.Host {
             onReadsDone(done);
         } else if (message instanceof ReadsAnswered part) {
             part.numbers().forEach(reads::remove);
-        } else if (message instanceof GatewayMessage.LeaderIs news) {
-            onLeaderIs(news);
+        } else if (message instanceof GatewayMessage.LeaderIs update) {
+            onLeaderIs(update);
         } else if (message instanceof WatchMessage watch) {
             verifier.observe(watch);
             subscriptions.on(watch);
-        } else if (message instanceof GatewayMessage.MembersAre news) {
-            onMembersAre(news);
+        } else if (message instanceof GatewayMessage.MembersAre update) {
+            onMembersAre(update);
         } else if (message instanceof GatewayMessage.ReplicaDown down) {
             onReplicaDown(down);
         } else if (message instanceof GatewayMessage.AskStatus ask) {
@@ -377,10 +377,10 @@ public final class GatewayDriver implements ClientDriver.Host {
         }
     }
 
-    private void onMembersAre(GatewayMessage.MembersAre news) {
-        verifier.observe(news);
-        voters = news.members().votingNodes();
-        driver.receive(news);
+    private void onMembersAre(GatewayMessage.MembersAre update) {
+        verifier.observe(update);
+        voters = update.members().votingNodes();
+        driver.receive(update);
         passOnQueries();
         driver.updateTimer();
     }
@@ -463,12 +463,12 @@ public final class GatewayDriver implements ClientDriver.Host {
         }
     }
 
-    private void onLeaderIs(GatewayMessage.LeaderIs news) {
+    private void onLeaderIs(GatewayMessage.LeaderIs update) {
         if (replicaUp) {
-            leads.set(node.equals(news.leader()));
-            subscriptions.leaderIs(news.term(), news.leader());
+            leads.set(node.equals(update.leader()));
+            subscriptions.leaderIs(update.term(), update.leader());
         }
-        drive(news);
+        drive(update);
     }
 
     /** Takes the place of {@link GatewayMessage.ReplicaUp}, whose actors only the host knows. */

@@ -63,10 +63,10 @@ final class GatewayVerifier implements VerifyDriver.Host {
         if (message instanceof GatewayMessage.ReplicaDown down) {
             replicaUp = false;
             whyDown = down.why();
-        } else if (message instanceof WatchMessage.MembersAre news) {
-            members = news.members().reachable().stream().map(Peer::node).toList();
-        } else if (message instanceof GatewayMessage.MembersAre news) {
-            members = news.members().reachable().stream().map(Peer::node).toList();
+        } else if (message instanceof WatchMessage.MembersAre update) {
+            members = update.members().reachable().stream().map(Peer::node).toList();
+        } else if (message instanceof GatewayMessage.MembersAre update) {
+            members = update.members().reachable().stream().map(Peer::node).toList();
         }
     }
 

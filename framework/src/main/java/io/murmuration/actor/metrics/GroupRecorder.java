@@ -123,17 +123,17 @@ public final class GroupRecorder {
     public void effect(Object effect) {
         if (effect instanceof Became became) {
             history.became(became.role(), became.term(), became.why());
-        } else if (effect instanceof LeaderIs news) {
-            history.leaderIs(news.term(), news.leader());
+        } else if (effect instanceof LeaderIs update) {
+            history.leaderIs(update.term(), update.leader());
         }
         if (!node.enabled) {
             return;
         }
         if (effect instanceof Became became && became.role() == Role.CANDIDATE) {
             node.elections.increment();
-        } else if (effect instanceof LeaderIs news && news.leader() != null && news.term() > leaderTermCounted) {
+        } else if (effect instanceof LeaderIs update && update.leader() != null && update.term() > leaderTermCounted) {
             node.leaderChanges.add(leaderTermCounted == 0 ? 0 : 1);
-            leaderTermCounted = news.term();
+            leaderTermCounted = update.term();
         } else if (effect instanceof TakeEnded ended && !ended.ok()) {
             node.snapshotsFailed.increment();
         } else if (effect instanceof TakeEnded ended) {

@@ -42,7 +42,7 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
     record Near(String group, ActorRef<? super ElectionMessage.Gone> who, List<String> nodes) implements Message {}
 
     /** An event on a connection. */
-    record ConnectionEvent(String node, long attempt, LivenessConnection.News news) implements Message {}
+    record ConnectionEvent(String node, long attempt, LivenessConnection.Event kind) implements Message {}
 
     private record Wake() implements Message {}
 
@@ -111,16 +111,16 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
         return this;
     }
 
-    private Behavior<Message> onConnectionEvent(ConnectionEvent news) {
+    private Behavior<Message> onConnectionEvent(ConnectionEvent event) {
         long now = System.nanoTime();
-        switch (news.news()) {
-            case OPENED -> core.opened(news.node(), news.attempt(), now);
-            case CLOSED -> perform(core.closed(news.node(), news.attempt(), now));
-            case REFUSED -> perform(core.refused(news.node(), news.attempt(), now));
-            case FAILED -> core.failed(news.node(), news.attempt(), now);
+        switch (event.kind()) {
+            case OPENED -> core.opened(event.node(), event.attempt(), now);
+            case CLOSED -> perform(core.closed(event.node(), event.attempt(), now));
+            case REFUSED -> perform(core.refused(event.node(), event.attempt(), now));
+            case FAILED -> core.failed(event.node(), event.attempt(), now);
         }
-        if (news.news() != LivenessConnection.News.OPENED) {
-            connections.remove(news.attempt());
+        if (event.kind() != LivenessConnection.Event.OPENED) {
+            connections.remove(event.attempt());
         }
         return perform(List.of());
     }
@@ -150,7 +150,7 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
         if (address.isEmpty()) {
             getContext()
                     .getSelf()
-                    .tell(new ConnectionEvent(connect.node(), connect.attempt(), LivenessConnection.News.FAILED));
+                    .tell(new ConnectionEvent(connect.node(), connect.attempt(), LivenessConnection.Event.FAILED));
             return;
         }
         ActorRef<Message> self = getContext().getSelf();
@@ -160,7 +160,7 @@ final class LivenessActor extends AbstractBehavior<LivenessActor.Message> {
                         getContext(),
                         address.get(),
                         connectTimeout,
-                        news -> self.tell(new ConnectionEvent(connect.node(), connect.attempt(), news))));
+                        event -> self.tell(new ConnectionEvent(connect.node(), connect.attempt(), event))));
     }
 
     private void arm() {

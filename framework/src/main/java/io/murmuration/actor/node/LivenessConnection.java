@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LivenessConnection extends AbstractActor {
     /** The events of a connection. */
-    enum News {
+    enum Event {
         /** The connection was accepted. */
         OPENED,
         /** The connection has closed. This is a final event. */
@@ -61,12 +61,12 @@ final class LivenessConnection extends AbstractActor {
     private final long startedAt = System.nanoTime();
     private final InetSocketAddress remote;
     private final Duration connectTimeout;
-    private final Consumer<News> listener;
+    private final Consumer<Event> listener;
     private @Nullable ActorRef connection;
     private boolean ending;
     private boolean endReported;
 
-    private LivenessConnection(InetSocketAddress remote, Duration connectTimeout, Consumer<News> listener) {
+    private LivenessConnection(InetSocketAddress remote, Duration connectTimeout, Consumer<Event> listener) {
         this.remote = remote;
         this.connectTimeout = connectTimeout;
         this.listener = listener;
@@ -84,12 +84,12 @@ final class LivenessConnection extends AbstractActor {
             org.apache.pekko.actor.typed.javadsl.ActorContext<?> parent,
             String address,
             Duration connectTimeout,
-            Consumer<News> listener) {
+            Consumer<Event> listener) {
         return Adapter.actorOf(parent, props(address, connectTimeout, listener));
     }
 
     /** Returns the props of an attempt, for a classic parent; see {@link #spawn}. */
-    static Props props(String address, Duration connectTimeout, Consumer<News> listener) {
+    static Props props(String address, Duration connectTimeout, Consumer<Event> listener) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon).replaceAll("[\\[\\]]", "");
         InetSocketAddress remote =
@@ -110,7 +110,7 @@ final class LivenessConnection extends AbstractActor {
         return receiveBuilder()
                 .match(Tcp.Connected.class, connected -> opened())
                 .match(Tcp.CommandFailed.class, this::failed)
-                .match(Tcp.ConnectionClosed.class, closed -> end(News.CLOSED))
+                .match(Tcp.ConnectionClosed.class, closed -> end(Event.CLOSED))
                 .matchEquals(END, end -> close())
                 .build();
     }
@@ -121,14 +121,14 @@ final class LivenessConnection extends AbstractActor {
         if (ending) {
             close();
         } else {
-            listener.accept(News.OPENED);
+            listener.accept(Event.OPENED);
         }
     }
 
     private void failed(Tcp.CommandFailed failed) {
         Duration elapsed = Duration.ofNanos(System.nanoTime() - startedAt);
         boolean refused = failed.cause().exists(cause -> isRefusal(cause, elapsed));
-        end(refused ? News.REFUSED : News.FAILED);
+        end(refused ? Event.REFUSED : Event.FAILED);
     }
 
     /**
@@ -152,16 +152,16 @@ final class LivenessConnection extends AbstractActor {
         }
     }
 
-    private void end(News news) {
+    private void end(Event event) {
         endReported = true;
-        listener.accept(news);
+        listener.accept(event);
         getContext().stop(getSelf());
     }
 
     @Override
     public void postStop() {
         if (!endReported) {
-            listener.accept(connection == null ? News.FAILED : News.CLOSED);
+            listener.accept(connection == null ? Event.FAILED : Event.CLOSED);
         }
         if (connection != null) {
             connection.tell(TcpMessage.close(), ActorRef.noSender());

@@ -54,7 +54,7 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
 
     private record Statuses(List<Status> all) {}
 
-    private record Connection(String peer, LivenessConnection.News news) {}
+    private record Connection(String peer, LivenessConnection.Event event) {}
 
     private final Function<String, Optional<String>> whereIs;
     private final ActorSystem system = getContext().getSystem();
@@ -146,7 +146,7 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
     }
 
     private void onConnection(Connection connection) {
-        boolean open = connection.news() == LivenessConnection.News.OPENED;
+        boolean open = connection.event() == LivenessConnection.Event.OPENED;
         policy.listens(connection.peer(), open);
         if (!open) {
             connections.remove(connection.peer());
@@ -197,7 +197,7 @@ final class QuarantineMonitor extends AbstractActorWithTimers {
                     peer,
                     key -> getContext()
                             .actorOf(LivenessConnection.props(
-                                    peer, TICK, news -> me.tell(new Connection(peer, news), ActorRef.noSender()))));
+                                    peer, TICK, event -> me.tell(new Connection(peer, event), ActorRef.noSender()))));
         }
         connections.forEach((peer, connection) -> {
             if (!peers.contains(peer)) {

@@ -121,8 +121,8 @@ final class ActorHost implements ReplicaHost {
 
     @Override
     public void toGateway(GatewayMessage message) {
-        if (message instanceof WatchMessage.MembersAre news) {
-            recorder.history().membersAre(MembersView.of(news.members()));
+        if (message instanceof WatchMessage.MembersAre update) {
+            recorder.history().membersAre(MembersView.of(update.members()));
         }
         refs.gateway().tell(message);
     }

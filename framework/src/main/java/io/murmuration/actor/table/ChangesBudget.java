@@ -117,7 +117,7 @@ public final class ChangesBudget {
         public long expireOthers(long now) {
             if (pool.isFull()) {
                 // If the disk hangs, every replica in turn would otherwise add an entity of any size.
-                return Deadline.after(now, ExcessPool.PATIENCE_NANOS);
+                return Deadline.after(now, ExcessPool.TIMEOUT_NANOS);
             }
             return Deadline.earlier(changes.expireOthers(now), dryRuns.expireOthers(now));
         }

@@ -23,7 +23,7 @@ final class DecodeTurns {
     private static final long UNKNOWN = Integer.MAX_VALUE;
 
     private final long rowBytesPerPermit;
-    private final Duration patience;
+    private final Duration timeout;
     private final ReentrantLock line = new ReentrantLock(true);
 
     /** Guarded by {@link #line}. */
@@ -37,10 +37,10 @@ final class DecodeTurns {
         }
     }
 
-    /** Turns that outlast {@code patience} no longer count, so that a fold that hangs does not stop other groups. */
-    DecodeTurns(long bytes, Duration patience) {
+    /** Turns that outlast {@code timeout} no longer count, so that a fold that hangs does not stop other groups. */
+    DecodeTurns(long bytes, Duration timeout) {
         this.rowBytesPerPermit = Math.max(1, bytes / (COPIES * PERMITS));
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** The size that the next row may have. Until the node has used one, that is any. */
@@ -67,7 +67,7 @@ final class DecodeTurns {
         line.lock();
         try {
             int permits = permitsFor(expected.get());
-            if (!free.tryAcquire(permits, patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!free.tryAcquire(permits, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 free = new Semaphore(PERMITS - permits);
             }
             return new Turn(free, permits);

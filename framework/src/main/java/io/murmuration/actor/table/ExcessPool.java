@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  */
 final class ExcessPool {
     /** How long the waiting replicas may make no progress before the oldest claim expires. */
-    static final long PATIENCE_NANOS = 2_000_000_000L;
+    static final long TIMEOUT_NANOS = 2_000_000_000L;
 
     private final long claimMax;
     private final LongSupplier expectedBytes;
@@ -96,7 +96,7 @@ final class ExcessPool {
                     admitted = admitWaiting();
                 }
                 if (waits && overdueAt == Deadline.NEVER) {
-                    overdueAt = Deadline.after(now, PATIENCE_NANOS);
+                    overdueAt = Deadline.after(now, TIMEOUT_NANOS);
                 }
                 next = waits ? overdueAt : Deadline.NEVER;
             }

@@ -14,7 +14,7 @@ final class ProbeSchedule {
     /** The ticks without an answer after which the connections to a node that has answered before are hung. */
     static final int TIMEOUT_TICKS = 5;
 
-    /** The patience doubles with each reset up to this limit, so that a slow network or node gets enough time. */
+    /** The timeout doubles with each reset up to this limit, so that a slow network or node gets enough time. */
     static final int TIMEOUT_TICKS_MAX = 60;
 
     /** Holds only the nodes that are in use. */

@@ -32,7 +32,7 @@ final class GroupCursor implements WatchStage.Cursor, GroupSubscriber {
     }
 
     @Override
-    public void told(long version, GroupChange change) {
+    public void onChange(long version, GroupChange change) {
         stream.run(() -> {
             seen = version;
             stream.deliver(List.of(change));

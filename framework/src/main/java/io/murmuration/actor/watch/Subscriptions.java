@@ -43,8 +43,8 @@ public final class Subscriptions {
         } else if (message instanceof WatchMessage.AskGroup ask && joined.contains(ask.subscriber())) {
             groupQuestions.put(ask.subscriber(), ask.seen());
             tellGroup();
-        } else if (message instanceof WatchMessage.MembersAre news) {
-            members = MembersView.of(news.members());
+        } else if (message instanceof WatchMessage.MembersAre changed) {
+            members = MembersView.of(changed.members());
             groupMayHaveChanged();
         }
     }
@@ -118,11 +118,11 @@ public final class Subscriptions {
         GroupChange change = current;
         if (change != null) {
             groupQuestions.entrySet().removeIf(asked -> {
-                boolean news = asked.getValue() < version;
-                if (news) {
-                    asked.getKey().told(version, change);
+                boolean changed = asked.getValue() < version;
+                if (changed) {
+                    asked.getKey().onChange(version, change);
                 }
-                return news;
+                return changed;
             });
         }
     }

@@ -293,10 +293,10 @@ public final class PeerMonitor {
             // Only ever a reply, so that recovering a copy of a directory elsewhere cannot stop the original group.
             port.send(from.node(), new FoundingRpc.Supersedes(theirs, members.bare()));
         }
-        if (rpc instanceof FoundingRpc.Supersedes news && news.predecessor().equals(group)) {
-            port.halt(new Halt.Superseded(theirs, news.members()));
-        } else if (rpc instanceof FoundingRpc.Supersedes news) {
-            if (predecessors.supersedes(news.predecessor())
+        if (rpc instanceof FoundingRpc.Supersedes update && update.predecessor().equals(group)) {
+            port.halt(new Halt.Superseded(theirs, update.members()));
+        } else if (rpc instanceof FoundingRpc.Supersedes update) {
+            if (predecessors.supersedes(update.predecessor())
                     && !predecessors.supersedes(theirs)
                     && siblings.size() < SIBLINGS_MAX) {
                 siblings.add(theirs);

@@ -138,11 +138,11 @@ public final class Lookup {
         Set<String> nodes = new LinkedHashSet<>(List.of(from));
         itsMembers.everyone().map(Peer::node).forEach(nodes::add);
         List<String> heard = List.copyOf(nodes);
-        boolean news = former == null || another || !Set.copyOf(members).equals(nodes);
+        boolean changed = former == null || another || !Set.copyOf(members).equals(nodes);
         id = named;
         confirmedAt = now;
         members = heard;
-        return news ? new Known(named, another, heard) : null;
+        return changed ? new Known(named, another, heard) : null;
     }
 
     /**

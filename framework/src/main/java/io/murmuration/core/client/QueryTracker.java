@@ -149,9 +149,9 @@ final class QueryTracker {
 
     /** Sets the node to try first. Queries that wait for another node, which may have left long ago, go to it too. */
     void prefer(@Nullable String node) {
-        boolean news = node != null && !node.equals(preferred);
+        boolean changed = node != null && !node.equals(preferred);
         preferred = node;
-        if (news) {
+        if (changed) {
             resend(asked -> !Objects.equals(asked.node, node));
         }
     }

@@ -35,7 +35,7 @@ final class LeaderDownHint {
     }
 
     /** Records the hint, which may be a repeat, and returns when it is this node's turn. */
-    long told(int rank, long now) {
+    long onHint(int rank, long now) {
         if (!known) {
             known = true;
             turnAt = now + rank * (timeout / TURNS);

@@ -82,7 +82,7 @@ final class LeaderTracker {
             return Deadline.NEVER;
         }
         leaveQuiescence(now);
-        return leaderDown.told(LeaderDownHint.rank(state.members, state.self.node(), node), now);
+        return leaderDown.onHint(LeaderDownHint.rank(state.members, state.self.node(), node), now);
     }
 
     /** Restarts the election timer from the time when the leader was last heard. */

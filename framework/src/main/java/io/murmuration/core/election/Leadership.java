@@ -100,15 +100,15 @@ final class Leadership {
             beatAt = now + span - Math.floorMod(now, span);
             quorumCheckAt = beatAt + state.timeout;
         }
-        String told = "";
+        String previous = "";
         for (Map.Entry<Peer, FollowerContact> each : followers.entrySet()) {
             FollowerContact follower = each.getValue();
             boolean silent = !quiescent && now - follower.heardAt >= state.timeout;
             if (!silent || now - follower.sentAt >= state.timeout / 2) {
                 follower.sentAt = now;
                 // Two incarnations of a node share a name and sort next to each other. Send only once.
-                if (!told.equals(each.getKey().node())) {
-                    told = each.getKey().node();
+                if (!previous.equals(each.getKey().node())) {
+                    previous = each.getKey().node();
                     state.send(each.getKey(), new Heartbeat(state.term(), round, offers));
                 }
             }

@@ -41,8 +41,8 @@ final class Follower {
     private final long term;
     private final ArrayList<Waiting> waiting = new ArrayList<>();
     private @Nullable String leader;
-    private long toldAt;
-    private boolean told;
+    private long leaderReportedAt;
+    private boolean leaderReported;
     private long typesAt;
     private boolean announced;
     private long askAt;
@@ -287,13 +287,13 @@ final class Follower {
 
     /** Reports a new leader immediately, then at most every T / 20, because Election also receives heartbeats. */
     private void tellLeaderHeard(Peer from, long now) {
-        if (!told || Deadline.due(typesAt, now)) {
+        if (!leaderReported || Deadline.due(typesAt, now)) {
             announce(from.node(), now);
         }
         long interval = state.settings().timeoutNanos() / 20;
-        if (!told || Deadline.due(toldAt + interval, now)) {
-            told = true;
-            toldAt = now;
+        if (!leaderReported || Deadline.due(leaderReportedAt + interval, now)) {
+            leaderReported = true;
+            leaderReportedAt = now;
             state.emit(new Effect.LeaderHeard(term, from.node()));
         }
     }

@@ -40,14 +40,14 @@ public record FollowerView(
                 progress.match(),
                 progress.answered(),
                 silence,
-                progress.stillness(now));
+                progress.stalledNanos(now));
     }
 
     private static ReplicationState replicationState(Progress progress) {
         return switch (progress.state()) {
             case DAMAGED -> ReplicationState.DAMAGED;
             case SNAPSHOTTING -> progress.pulls() ? ReplicationState.PULLS : ReplicationState.OFFERED;
-            case PROBING -> progress.lacks() ? ReplicationState.LACKS : ReplicationState.PROBED;
+            case PROBING -> progress.snapshotUnavailable() ? ReplicationState.LACKS : ReplicationState.PROBED;
             case REPLICATING -> ReplicationState.FED;
         };
     }

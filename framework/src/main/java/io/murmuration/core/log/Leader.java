@@ -286,7 +286,7 @@ final class Leader {
         }
         if (state.commit() >= noOp) {
             confirm(new Read(node, message));
-            replication.hurryNews(node, now);
+            replication.expediteCommitNotifications(node, now);
             return;
         }
         if (reads.size() == READS_MAX) {
@@ -432,7 +432,7 @@ final class Leader {
             replication.mismatched(from, mismatched, now);
         } else if (message instanceof TypesKnown known) {
             CapabilityAnnouncement announcement = CapabilityAnnouncement.parse(known.types());
-            versions.told(from, announcement.names());
+            versions.onAnnouncement(from, announcement.names());
             activation.announced(from, new Support(announcement.featureLevel(), announcement.machineVersion()), now);
             settings.announced(from, announcement.settings());
         } else if (message instanceof LogRpc.LineageWanted) {
@@ -546,7 +546,7 @@ final class Leader {
             if (before < noOp) {
                 state.startup().level(commit);
                 reads.forEach(this::confirm);
-                reads.forEach(read -> replication.hurryNews(read.client(), now));
+                reads.forEach(read -> replication.expediteCommitNotifications(read.client(), now));
                 reads.clear();
             }
         }

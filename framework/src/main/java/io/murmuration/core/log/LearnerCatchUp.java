@@ -89,8 +89,8 @@ final class LearnerCatchUp {
                     learner.match(),
                     end);
         }
-        long stillness = Math.min(now - round.metAt, now - learner.movedAt());
-        if (!round.caughtUp && stillness >= limit * (learner.pulls() ? INSTALL_FACTOR : 1)) {
+        long stalledNanos = Math.min(now - round.metAt, now - learner.lastProgressAt());
+        if (!round.caughtUp && stalledNanos >= limit * (learner.pulls() ? INSTALL_FACTOR : 1)) {
             return String.format(
                     Locale.ROOT,
                     "%s answers, but has been stuck at index %,d of %,d for %.1f s. Check its log output for the"
@@ -98,7 +98,7 @@ final class LearnerCatchUp {
                     learner.peer(),
                     learner.match(),
                     end,
-                    stillness / 1e9);
+                    stalledNanos / 1e9);
         }
         return round.number <= ROUNDS_MAX || round.caughtUp
                 ? null

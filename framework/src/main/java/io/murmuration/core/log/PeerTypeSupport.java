@@ -30,7 +30,7 @@ final class PeerTypeSupport {
     }
 
     /** A member has announced the names that its version knows. */
-    void told(Peer peer, Set<String> names) {
+    void onAnnouncement(Peer peer, Set<String> names) {
         Set<String> lacks = new HashSet<>();
         for (String name : own) {
             if (!names.contains(name) && lists(names, name)) {

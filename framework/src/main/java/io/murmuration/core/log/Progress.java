@@ -64,31 +64,31 @@ final class Progress {
     private long distantBytes = DISTANT_BYTES_MIN;
     private long sentAt;
     private long heardAt;
-    private long told;
-    private long newsAt = Deadline.NEVER;
+    private long sentCommitIndex;
+    private long commitNotificationDueAt = Deadline.NEVER;
     private boolean reported;
     private final Refill refill = new Refill();
     private long pulledAt;
 
     /** When it last made progress. */
-    private long movedAt;
+    private long lastProgressAt;
 
     /** When it last fell behind the end of the log. */
-    private long fellAt;
+    private long fellBehindAt;
 
-    private boolean lacks;
+    private boolean snapshotUnavailable;
 
     /** Shrinks while its log is full, and grows by an eighth of what it accepts: a refusal wastes all in flight. */
     private long roomBytes = DISTANT_BYTES_MAX;
 
-    private final PromptNews promptNews = new PromptNews();
+    private final CommitNotificationLimiter notificationLimiter = new CommitNotificationLimiter();
 
     private boolean everHeard;
     private boolean lineageSent;
     /** The highest commit index that it is known to have received. */
-    private long learned;
+    private long acknowledgedCommitIndex;
     /** The index of the configuration that removed it; 0 for a member. */
-    private long left;
+    private long removalIndex;
 
     /** Messages are numbered from {@code sequence + 1}. */
     Progress(Peer peer, CatchUpPacer pacer, long next, long sequence, long now) {
@@ -98,8 +98,8 @@ final class Progress {
         this.next = next;
         this.sentAt = now;
         this.heardAt = now;
-        this.movedAt = now;
-        this.fellAt = now;
+        this.lastProgressAt = now;
+        this.fellBehindAt = now;
     }
 
     Peer peer() {
@@ -162,23 +162,23 @@ final class Progress {
     }
 
     /** When it last made progress with entries or a snapshot, or when tracking began. */
-    long movedAt() {
-        return movedAt;
+    long lastProgressAt() {
+        return lastProgressAt;
     }
 
     /** Records that it was caught up until now. Used only for diagnostics. */
-    void falls(long now) {
-        fellAt = now;
+    void fellBehind(long now) {
+        fellBehindAt = now;
     }
 
     /** How long it has made no progress since it fell behind. */
-    long stillness(long now) {
-        return Math.min(now - movedAt, now - fellAt);
+    long stalledNanos(long now) {
+        return Math.min(now - lastProgressAt, now - fellBehindAt);
     }
 
     /** Whether it needs compacted entries and there is no snapshot to offer. */
-    boolean lacks() {
-        return lacks;
+    boolean snapshotUnavailable() {
+        return snapshotUnavailable;
     }
 
     /** Whether it has replied since tracking began. */
@@ -193,28 +193,28 @@ final class Progress {
 
     /** Marks it as a member. */
     void stays() {
-        left = 0;
+        removalIndex = 0;
     }
 
     /**
      * Marks it as removed by the configuration at this index. It gets the log until it knows that this is committed.
      */
     void leaves(long index) {
-        left = left == 0 ? index : left;
+        removalIndex = removalIndex == 0 ? index : removalIndex;
     }
 
     boolean leaving() {
-        return left > 0;
+        return removalIndex > 0;
     }
 
     /** Whether it was removed, and either knows that this is committed or has been silent for the timeout. */
     boolean dismissed(long timeout, long now) {
-        return left > 0 && (learned >= left || now - heardAt >= timeout);
+        return removalIndex > 0 && (acknowledgedCommitIndex >= removalIndex || now - heardAt >= timeout);
     }
 
     /** The highest commit index that was sent and can take effect, since the follower was last probed. */
-    long told() {
-        return told;
+    long sentCommitIndex() {
+        return sentCommitIndex;
     }
 
     boolean windowOpen() {
@@ -235,23 +235,23 @@ final class Progress {
     }
 
     /** When to send the commit index alone, unless another message carries it first. */
-    long newsAt() {
-        return newsAt;
+    long commitNotificationDueAt() {
+        return commitNotificationDueAt;
     }
 
-    PromptNews promptNews() {
-        return promptNews;
+    CommitNotificationLimiter notificationLimiter() {
+        return notificationLimiter;
     }
 
-    void newsAt(long at) {
-        newsAt = at;
+    void commitNotificationDueAt(long at) {
+        commitNotificationDueAt = at;
     }
 
     /** Records that there is no snapshot to offer it. Returns true only the first time. */
     boolean report() {
         boolean first = !reported;
         reported = true;
-        lacks = true;
+        snapshotUnavailable = true;
         return first;
     }
 
@@ -271,7 +271,7 @@ final class Progress {
         sentAt = now;
         if (state == State.REPLICATING) {
             next = last + 1;
-            told = Math.max(told, Math.min(commit, last));
+            sentCommitIndex = Math.max(sentCommitIndex, Math.min(commit, last));
         }
         return sequence;
     }
@@ -291,8 +291,8 @@ final class Progress {
     /** Stops sending entries until it is known what became of those in flight. */
     void timedOut() {
         state = State.PROBING;
-        told = 0;
-        newsAt = Deadline.NEVER;
+        sentCommitIndex = 0;
+        commitNotificationDueAt = Deadline.NEVER;
     }
 
     /**
@@ -300,7 +300,7 @@ final class Progress {
      */
     void matched(long answered, long index, LogTail tail, long timeout, long now) {
         heard(now);
-        lacks = false;
+        snapshotUnavailable = false;
         Flight asked = flight(answered);
         if (asked != null) {
             trips.add(asked.sentAt(), now);
@@ -308,7 +308,7 @@ final class Progress {
         boolean full = asked != null && index <= match && index < asked.last();
         if (index > match) {
             match = index;
-            movedAt = now;
+            lastProgressAt = now;
         }
         learn(full ? null : asked);
         if (full) {
@@ -323,7 +323,7 @@ final class Progress {
                 refill.beginRound(match, tail.lastIndex(), now);
                 state = State.REPLICATING;
                 next = match + 1;
-                told = 0;
+                sentCommitIndex = 0;
             }
             return;
         }
@@ -380,7 +380,7 @@ final class Progress {
         forgetFlights();
         state = State.REPLICATING;
         next = match + 1;
-        told = probe == null ? 0 : Math.min(probe.commit(), probe.last());
+        sentCommitIndex = probe == null ? 0 : Math.min(probe.commit(), probe.last());
         if (follows && pendingBytes > TRIFLE_BYTES) {
             flights.addAll(pending);
             bytes = pendingBytes;
@@ -403,8 +403,8 @@ final class Progress {
     long offered(long now) {
         forgetFlights();
         state = State.SNAPSHOTTING;
-        lacks = false;
-        newsAt = Deadline.NEVER;
+        snapshotUnavailable = false;
+        commitNotificationDueAt = Deadline.NEVER;
         sentAt = now;
         return ++sequence;
     }
@@ -412,7 +412,7 @@ final class Progress {
     /** Records that it has pulled a chunk of a snapshot; {@code last} is the leader's last index. */
     void pulled(long snapshot, long last, long now) {
         heard(now);
-        movedAt = now;
+        lastProgressAt = now;
         refill.pulled(snapshot, last, now);
         pulledAt = now;
     }
@@ -452,15 +452,15 @@ final class Progress {
         forgetFlights();
         state = State.PROBING;
         next = Math.max(index, match + 1);
-        told = 0;
-        newsAt = Deadline.NEVER;
+        sentCommitIndex = 0;
+        commitNotificationDueAt = Deadline.NEVER;
     }
 
     /** Marks the follower as having lost acknowledged entries. */
     void damaged() {
         forgetFlights();
         state = State.DAMAGED;
-        newsAt = Deadline.NEVER;
+        commitNotificationDueAt = Deadline.NEVER;
     }
 
     /** The notice for a damaged follower, which has no other way to learn that it is excluded. */
@@ -478,7 +478,7 @@ final class Progress {
         if (state == State.REPLICATING) {
             return oldest == null
                     ? Deadline.NEVER
-                    : oldest.sentAt() + Math.max(0, movedAt - oldest.sentAt()) + timeout / 2;
+                    : oldest.sentAt() + Math.max(0, lastProgressAt - oldest.sentAt()) + timeout / 2;
         }
         if (state == State.SNAPSHOTTING || state == State.DAMAGED) {
             return sentAt + timeout / 2;
@@ -495,9 +495,9 @@ final class Progress {
         return state == State.REPLICATING && flights.isEmpty() ? sentAt + timeout : Deadline.NEVER;
     }
 
-    private void learn(@Nullable Flight told) {
-        if (told != null) {
-            learned = Math.max(learned, Math.min(told.commit(), told.last()));
+    private void learn(@Nullable Flight answered) {
+        if (answered != null) {
+            acknowledgedCommitIndex = Math.max(acknowledgedCommitIndex, Math.min(answered.commit(), answered.last()));
         }
     }
 

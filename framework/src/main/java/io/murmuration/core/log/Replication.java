@@ -45,7 +45,7 @@ final class Replication {
     /** How long a removed member may be silent before replication to it stops, in T. */
     static final long LEAVING_TIMEOUTS = 10;
     /** The delay before a new commit index is sent to an idle follower on which no read waits. */
-    static final long NEWS_NANOS = 10_000_000;
+    static final long COMMIT_NOTIFICATION_DELAY_NANOS = 10_000_000;
     /** How long a follower counts as having waiters, in T. It says so again about twice as often. */
     static final long WAITERS_TIMEOUTS = 14;
     /** The range of sequence numbers for each incarnation of a node. No leadership sends this many messages. */
@@ -155,7 +155,7 @@ final class Replication {
     void growing(long now) {
         for (Progress progress : followers.values()) {
             if (progress.match() >= state.tail().lastIndex()) {
-                progress.falls(now);
+                progress.fellBehind(now);
             }
         }
     }
@@ -272,7 +272,7 @@ final class Replication {
     }
 
     /** Sends the commit index to this node immediately, because a read is waiting there. */
-    void hurryNews(String node, long now) {
+    void expediteCommitNotifications(String node, long now) {
         for (Progress progress : followers.values()) {
             if (progress.peer().node().equals(node)) {
                 hurry(progress, now);
@@ -284,15 +284,15 @@ final class Replication {
     void expectWaiters(String node, long now) {
         for (Progress progress : followers.values()) {
             if (progress.peer().node().equals(node)) {
-                progress.promptNews().extend(now + WAITERS_TIMEOUTS * timeout(), now);
+                progress.notificationLimiter().extend(now + WAITERS_TIMEOUTS * timeout(), now);
             }
         }
     }
 
     private void hurry(Progress progress, long now) {
         feed(progress, now);
-        if (progress.newsAt() != Deadline.NEVER) {
-            progress.newsAt(now);
+        if (progress.commitNotificationDueAt() != Deadline.NEVER) {
+            progress.commitNotificationDueAt(now);
             feed(progress, now);
         }
     }
@@ -390,7 +390,7 @@ final class Replication {
             at = Deadline.earlier(at, reminderAt(progress));
             at = Deadline.earlier(at, progress.pacer().wakeAt());
             if (progress.windowOpen()) {
-                at = Deadline.earlier(at, progress.newsAt());
+                at = Deadline.earlier(at, progress.commitNotificationDueAt());
             }
         }
         return at;
@@ -463,16 +463,16 @@ final class Replication {
         if (progress.state() != Progress.State.REPLICATING) {
             return;
         }
-        if (progress.told() >= Math.min(state.commit(), progress.next() - 1)) {
-            progress.newsAt(Deadline.NEVER);
-        } else if (progress.windowOpen() && progress.promptNews().take(now)) {
+        if (progress.sentCommitIndex() >= Math.min(state.commit(), progress.next() - 1)) {
+            progress.commitNotificationDueAt(Deadline.NEVER);
+        } else if (progress.windowOpen() && progress.notificationLimiter().take(now)) {
             send(progress, List.of(), now);
-            progress.newsAt(Deadline.NEVER);
-        } else if (progress.newsAt() == Deadline.NEVER) {
-            progress.newsAt(now + NEWS_NANOS);
-        } else if (Deadline.due(progress.newsAt(), now) && progress.windowOpen()) {
+            progress.commitNotificationDueAt(Deadline.NEVER);
+        } else if (progress.commitNotificationDueAt() == Deadline.NEVER) {
+            progress.commitNotificationDueAt(now + COMMIT_NOTIFICATION_DELAY_NANOS);
+        } else if (Deadline.due(progress.commitNotificationDueAt(), now) && progress.windowOpen()) {
             send(progress, List.of(), now);
-            progress.newsAt(Deadline.NEVER);
+            progress.commitNotificationDueAt(Deadline.NEVER);
         }
     }
 

@@ -94,7 +94,7 @@ final class SnapshotDownload {
         return tellAt;
     }
 
-    void told(long again) {
+    void reported(long again) {
         tellAt = again;
     }
 

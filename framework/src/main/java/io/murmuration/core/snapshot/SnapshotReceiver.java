@@ -268,7 +268,7 @@ final class SnapshotReceiver {
 
     /** Reports to the holder every T: decoding and saving can take longer than a leader waits for a silent follower. */
     private void arrived(SnapshotDownload current, long now) {
-        current.told(Deadline.after(now, settings.timeouts(1)));
+        current.reported(Deadline.after(now, settings.timeouts(1)));
         out.emit(new Effect.Send(current.id().holder().node(), new SnapshotArrived(current.id())));
     }
 

@@ -592,7 +592,7 @@ class GatewayTest {
     private void holdUp(CountDownLatch holding, CountDownLatch goOn) throws InterruptedException {
         GroupSubscriber slow = new GroupSubscriber() {
             @Override
-            public void told(long version, GroupChange change) {
+            public void onChange(long version, GroupChange change) {
                 holding.countDown();
                 Awaitility.await().until(() -> goOn.getCount() == 0);
             }

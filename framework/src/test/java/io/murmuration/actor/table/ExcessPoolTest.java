@@ -62,7 +62,7 @@ final class ExcessPoolTest {
         long due = c.expireOthers(0);
 
         c.expireOthers(due);
-        assertThat(d.expireOthers(due)).isEqualTo(due + ExcessPool.PATIENCE_NANOS);
+        assertThat(d.expireOthers(due)).isEqualTo(due + ExcessPool.TIMEOUT_NANOS);
         a.exceeds(0);
 
         assertThat(woken).containsExactly("c");

@@ -119,14 +119,15 @@ class LogReplicationTest {
         log.written(1, 0);
         log.receive(peer("a"), new Matched(3, 1, 1), 0);
         log.receive(peer("b"), new Matched(3, 1, 1), 0);
-        assertThat(log.wakeAt()).isEqualTo(Replication.NEWS_NANOS);
+        assertThat(log.wakeAt()).isEqualTo(Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
 
-        log.wake(Replication.NEWS_NANOS);
-        assertThat(log.wakeAt()).isEqualTo(Replication.NEWS_NANOS + T / 2);
+        log.wake(Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
+        assertThat(log.wakeAt()).isEqualTo(Replication.COMMIT_NOTIFICATION_DELAY_NANOS + T / 2);
 
         log.receive(peer("a"), new Matched(3, 2, 1), 0);
         log.receive(peer("b"), new Matched(3, 2, 1), 0);
-        assertThat(log.wakeAt()).isEqualTo(Replication.NEWS_NANOS + Replication.REMINDER_TIMEOUTS * T);
+        assertThat(log.wakeAt())
+                .isEqualTo(Replication.COMMIT_NOTIFICATION_DELAY_NANOS + Replication.REMINDER_TIMEOUTS * T);
     }
 
     @Test
@@ -257,9 +258,9 @@ class LogReplicationTest {
         log.receive(peer("a"), new Matched(3, 1, 1), 0);
         log.receive(peer("b"), new Matched(3, 1, 1), 0);
 
-        List<Effect> early = log.wake(Replication.NEWS_NANOS - 1);
-        List<Effect> due = log.wake(Replication.NEWS_NANOS);
-        List<Effect> later = log.wake(2 * Replication.NEWS_NANOS);
+        List<Effect> early = log.wake(Replication.COMMIT_NOTIFICATION_DELAY_NANOS - 1);
+        List<Effect> due = log.wake(Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
+        List<Effect> later = log.wake(2 * Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
 
         assertThat(early).isEmpty();
         assertThat(sentAppend(due, "a")).isEqualTo(Logs.append(3, 2, id(1, 3), List.of(), 1));
@@ -290,7 +291,7 @@ class LogReplicationTest {
         AppendEntries append = sentAppend(log.flush(0), "a");
 
         assertThat(append.commit()).isEqualTo(1);
-        assertThat(log.wake(Replication.NEWS_NANOS)).isEmpty();
+        assertThat(log.wake(Replication.COMMIT_NOTIFICATION_DELAY_NANOS)).isEmpty();
     }
 
     @Test
@@ -298,9 +299,9 @@ class LogReplicationTest {
         ReplicatedLog log = leader(3, List.of(), first);
         log.receive(peer("a"), new Matched(3, 1, 1), 0);
         log.receive(peer("b"), new Matched(3, 1, 1), 0);
-        log.wake(Replication.NEWS_NANOS);
+        log.wake(Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
 
-        List<Effect> retried = log.wake(Replication.NEWS_NANOS + T / 2);
+        List<Effect> retried = log.wake(Replication.COMMIT_NOTIFICATION_DELAY_NANOS + T / 2);
 
         assertThat(sentAppend(retried, "a").commit()).isEqualTo(1);
     }
@@ -311,11 +312,11 @@ class LogReplicationTest {
         ReplicatedLog log = leader(3, List.of(), first);
         log.receive(peer("a"), new Matched(3, 1, 1), 0);
         log.receive(peer("b"), new Matched(3, 1, 1), 0);
-        log.wake(Replication.NEWS_NANOS);
-        log.receive(peer("a"), new Matched(3, 2, 1), Replication.NEWS_NANOS);
-        log.receive(peer("b"), new Matched(3, 2, 1), Replication.NEWS_NANOS);
-        log.written(1, Replication.NEWS_NANOS);
-        long due = Replication.NEWS_NANOS + Replication.REMINDER_TIMEOUTS * T;
+        log.wake(Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
+        log.receive(peer("a"), new Matched(3, 2, 1), Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
+        log.receive(peer("b"), new Matched(3, 2, 1), Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
+        log.written(1, Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
+        long due = Replication.COMMIT_NOTIFICATION_DELAY_NANOS + Replication.REMINDER_TIMEOUTS * T;
 
         long wakeAt = log.wakeAt();
         List<Effect> early = log.wake(due - 1);
@@ -338,10 +339,10 @@ class LogReplicationTest {
         log.flush(0);
         log.written(2, 0);
         log.receive(peer("b"), new Matched(3, 2, 2), 0);
-        AppendEntries news = sentAppend(log.wake(Replication.NEWS_NANOS), "a");
+        AppendEntries news = sentAppend(log.wake(Replication.COMMIT_NOTIFICATION_DELAY_NANOS), "a");
 
-        log.receive(peer("a"), new Matched(3, 2, 2), Replication.NEWS_NANOS);
-        List<Effect> retried = log.wake(Replication.NEWS_NANOS + T / 2);
+        log.receive(peer("a"), new Matched(3, 2, 2), Replication.COMMIT_NOTIFICATION_DELAY_NANOS);
+        List<Effect> retried = log.wake(Replication.COMMIT_NOTIFICATION_DELAY_NANOS + T / 2);
 
         assertThat(news).isEqualTo(Logs.append(3, 3, id(2, 3), List.of(), 2));
         assertThat(sentAppend(retried, "a").commit()).isEqualTo(2);

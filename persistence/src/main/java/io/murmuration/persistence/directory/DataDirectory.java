@@ -4,7 +4,7 @@ import io.murmuration.persistence.StorageException;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.VolumeEntries;
 import io.murmuration.persistence.journal.JournalFiles;
-import io.murmuration.persistence.snapshot.SnapshotFolder;
+import io.murmuration.persistence.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.List;
  */
 public final class DataDirectory {
     public static final List<String> SUBFOLDERS =
-            List.of(Storage.JOURNAL_FOLDER, Storage.SNAPSHOT_FOLDER, TableFolder.NAME);
+            List.of(Storage.JOURNAL_DIRECTORY, Storage.SNAPSHOT_DIRECTORY, TableFolder.NAME);
 
     private DataDirectory() {}
 
@@ -24,15 +24,15 @@ public final class DataDirectory {
     public static List<String> contents(Disk disk, Path folder) throws IOException {
         List<String> names = new ArrayList<>(list(disk, folder));
         names.removeAll(List.of(Storage.LOCK_FILE, Identity.UNFINISHED_FILE));
-        Path journal = folder.resolve(Storage.JOURNAL_FOLDER);
+        Path journal = folder.resolve(Storage.JOURNAL_DIRECTORY);
         if (disk.isFolder(journal)) {
             JournalFiles files = JournalFiles.listAll(disk, journal);
             if (!files.foreign().isEmpty() || !files.isUnused(disk, journal)) {
-                list(disk, journal).forEach(name -> names.add(Storage.JOURNAL_FOLDER + "/" + name));
+                list(disk, journal).forEach(name -> names.add(Storage.JOURNAL_DIRECTORY + "/" + name));
             }
         }
-        list(disk, folder.resolve(Storage.SNAPSHOT_FOLDER))
-                .forEach(name -> names.add(Storage.SNAPSHOT_FOLDER + "/" + name));
+        list(disk, folder.resolve(Storage.SNAPSHOT_DIRECTORY))
+                .forEach(name -> names.add(Storage.SNAPSHOT_DIRECTORY + "/" + name));
         list(disk, folder.resolve(TableFolder.NAME)).forEach(name -> names.add(TableFolder.NAME + "/" + name));
         TableFolder.entries(disk, folder)
                 .forEach(entry -> names.add(folder.relativize(entry).toString()));
@@ -42,14 +42,14 @@ public final class DataDirectory {
     /** Lists the segments, snapshots and files of entities, finished or not. A restore may delete nothing else. */
     public static List<Path> dataFiles(Disk disk, Path folder) throws IOException {
         List<Path> files = new ArrayList<>();
-        Path journal = folder.resolve(Storage.JOURNAL_FOLDER);
+        Path journal = folder.resolve(Storage.JOURNAL_DIRECTORY);
         if (disk.isFolder(journal)) {
             list(disk, journal).forEach(name -> files.add(journal.resolve(name)));
             files.removeAll(JournalFiles.listAll(disk, journal).foreign());
         }
-        Path snapshots = folder.resolve(Storage.SNAPSHOT_FOLDER);
+        Path snapshots = folder.resolve(Storage.SNAPSHOT_DIRECTORY);
         for (String name : list(disk, snapshots)) {
-            if (SnapshotFolder.Name.of(name) != null || name.endsWith(SnapshotFolder.UNFINISHED_SUFFIX)) {
+            if (SnapshotDirectory.Name.of(name) != null || name.endsWith(SnapshotDirectory.UNFINISHED_SUFFIX)) {
                 files.add(snapshots.resolve(name));
             }
         }

@@ -2,10 +2,10 @@ package io.murmuration.persistence.directory;
 
 import io.murmuration.persistence.DamagedJournalException;
 import io.murmuration.persistence.StorageException;
+import io.murmuration.persistence.disk.DirectoryInUseException;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
 import io.murmuration.persistence.disk.DiskSpace;
-import io.murmuration.persistence.disk.FolderInUseException;
 import io.murmuration.persistence.journal.DurableMark;
 import io.murmuration.persistence.journal.Journal;
 import io.murmuration.persistence.journal.JournalFiles;
@@ -14,7 +14,7 @@ import io.murmuration.persistence.journal.JournalSettings;
 import io.murmuration.persistence.journal.LostEnd;
 import io.murmuration.persistence.journal.SegmentId;
 import io.murmuration.persistence.journal.SegmentWriter;
-import io.murmuration.persistence.snapshot.SnapshotFolder;
+import io.murmuration.persistence.snapshot.SnapshotDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class Storage implements AutoCloseable {
 
     public static final String LOCK_FILE = "lock";
-    public static final String JOURNAL_FOLDER = "journal";
-    public static final String SNAPSHOT_FOLDER = "snapshots";
+    public static final String JOURNAL_DIRECTORY = "journal";
+    public static final String SNAPSHOT_DIRECTORY = "snapshots";
     /** Exists while a tool fills a new directory, so that no node starts on a part of the data. */
     public static final String INCOMPLETE_FILE = "restore.incomplete";
     /**
@@ -47,9 +47,9 @@ public final class Storage implements AutoCloseable {
 
     private final Closeable lock;
     private final Journal journal;
-    private final SnapshotFolder snapshots;
+    private final SnapshotDirectory snapshots;
 
-    private Storage(Closeable lock, Journal journal, SnapshotFolder snapshots) {
+    private Storage(Closeable lock, Journal journal, SnapshotDirectory snapshots) {
         this.lock = lock;
         this.journal = journal;
         this.snapshots = snapshots;
@@ -80,7 +80,7 @@ public final class Storage implements AutoCloseable {
                 DiskIo.closeAfter(e, lock);
                 throw e;
             }
-        } catch (FolderInUseException e) {
+        } catch (DirectoryInUseException e) {
             throw new StorageException(
                     "The data directory " + absolute + " is in use: " + e.getMessage()
                             + ". Stop the other process, or give this node its own murmuration.data-dir.",
@@ -110,17 +110,17 @@ public final class Storage implements AutoCloseable {
         } else if (loss.exists()) {
             throw loss.refusal();
         }
-        Path journalFolder = folder.resolve(JOURNAL_FOLDER);
-        Path snapshotFolder = folder.resolve(SNAPSHOT_FOLDER);
-        createIfMissing(disk, journalFolder);
+        Path journalDirectory = folder.resolve(JOURNAL_DIRECTORY);
+        Path snapshotFolder = folder.resolve(SNAPSHOT_DIRECTORY);
+        createIfMissing(disk, journalDirectory);
         createIfMissing(disk, snapshotFolder);
         Identity identity = known == null ? new Identity(node, UUID.randomUUID()) : known;
         if (known == null || !acceptLoss) {
-            prepareJournalFolder(disk, folder, journalFolder, known);
+            prepareJournalDirectory(disk, folder, journalDirectory, known);
         }
         DurableMark mark = readMark(disk, folder, identity);
-        SnapshotFolder snapshots = SnapshotFolder.open(disk, snapshotFolder, settings.checksums());
-        Journal journal = Journal.open(disk, journalFolder, identity.journal(), settings, mark, acceptLoss);
+        SnapshotDirectory snapshots = SnapshotDirectory.open(disk, snapshotFolder, settings.checksums());
+        Journal journal = Journal.open(disk, journalDirectory, identity.journal(), settings, mark, acceptLoss);
         try {
             if (known == null) {
                 identity.write(disk, folder);
@@ -147,27 +147,27 @@ public final class Storage implements AutoCloseable {
     }
 
     /** Distinguishes a first start, even an interrupted one, from a directory that has lost files. */
-    private static void prepareJournalFolder(Disk disk, Path folder, Path journalFolder, @Nullable Identity known)
+    private static void prepareJournalDirectory(Disk disk, Path folder, Path journalDirectory, @Nullable Identity known)
             throws IOException {
-        JournalFiles files = JournalFiles.list(disk, journalFolder);
-        refuseIncomplete(disk, folder, journalFolder, files, known);
+        JournalFiles files = JournalFiles.list(disk, journalDirectory);
+        refuseIncomplete(disk, folder, journalDirectory, files, known);
         if (known == null && !files.numbers().isEmpty()) {
-            disk.delete(journalFolder.resolve(SegmentId.fileName(1)));
-            disk.forceFolder(journalFolder);
+            disk.delete(journalDirectory.resolve(SegmentId.fileName(1)));
+            disk.forceFolder(journalDirectory);
         }
     }
 
     /** Throws if the directory has lost its journal or its {@code node.id}. */
     public static void refuseIncomplete(
-            Disk disk, Path folder, Path journalFolder, JournalFiles files, @Nullable Identity known)
+            Disk disk, Path folder, Path journalDirectory, JournalFiles files, @Nullable Identity known)
             throws IOException {
         if (known != null && files.numbers().isEmpty()) {
             throw LostEnd.at(
-                    journalFolder,
+                    journalDirectory,
                     0,
                     "the journal of node " + known.node() + " existed here, but all its segments are gone.");
         }
-        if (known == null && !files.isUnused(disk, journalFolder)) {
+        if (known == null && !files.isUnused(disk, journalDirectory)) {
             throw new DamagedJournalException(
                     folder.resolve(Identity.FILE), 0, "the file is missing although the directory holds a journal.");
         }
@@ -218,7 +218,7 @@ public final class Storage implements AutoCloseable {
         return journal;
     }
 
-    public SnapshotFolder snapshots() {
+    public SnapshotDirectory snapshots() {
         return snapshots;
     }
 

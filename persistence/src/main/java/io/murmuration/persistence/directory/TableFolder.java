@@ -3,7 +3,7 @@ package io.murmuration.persistence.directory;
 import io.murmuration.persistence.StorageException;
 import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.DiskIo;
-import io.murmuration.persistence.snapshot.SnapshotFolder;
+import io.murmuration.persistence.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ public final class TableFolder {
     private static final String ROWS = ".rows";
     private static final String WORK = ".work";
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-    private static final Pattern GROUP_FOLDER = Pattern.compile(GROUP.pattern() + "(\\.[0-9a-f]{1,16})?");
+    private static final Pattern GROUP_DIRECTORY = Pattern.compile(GROUP.pattern() + "(\\.[0-9a-f]{1,16})?");
     private static final Pattern ENTRY = Pattern.compile("[0-9a-f-]{36}\\.(checkpoint|rows|work.*)");
 
     private TableFolder() {}
@@ -49,7 +49,7 @@ public final class TableFolder {
     /** Lists the directories that are named like a group. */
     public static List<Path> groups(Disk disk, Path dataFolder) throws IOException {
         List<Path> groups = new ArrayList<>();
-        for (Path path : matching(disk, dataFolder.resolve(NAME), GROUP_FOLDER)) {
+        for (Path path : matching(disk, dataFolder.resolve(NAME), GROUP_DIRECTORY)) {
             if (disk.isFolder(path)) {
                 groups.add(path);
             }
@@ -77,7 +77,7 @@ public final class TableFolder {
     }
 
     /** Durably stores the file {@code ID.rows} of a group, in place of any earlier one. */
-    public static void saveRows(Disk disk, Path dataFolder, String group, UUID id, SnapshotFolder.Content content)
+    public static void saveRows(Disk disk, Path dataFolder, String group, UUID id, SnapshotDirectory.Content content)
             throws IOException {
         Path folder = of(dataFolder, group);
         Storage.createIfMissing(disk, dataFolder.resolve(NAME));

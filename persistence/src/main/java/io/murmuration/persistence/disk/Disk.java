@@ -52,7 +52,7 @@ public interface Disk {
      * Takes an exclusive lock on a file, creating the file if necessary.
      *
      * @return a handle that releases the lock when closed
-     * @throws FolderInUseException if another process, or another part of this one, holds it
+     * @throws DirectoryInUseException if another process, or another part of this one, holds it
      */
     Closeable lock(Path file) throws IOException;
 

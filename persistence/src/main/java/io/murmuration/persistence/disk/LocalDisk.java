@@ -107,7 +107,7 @@ public final class LocalDisk implements Disk {
     /**
      * Takes a shared lock on an existing file, without changing it.
      *
-     * @throws FolderInUseException if another process holds an exclusive lock, or this process holds any lock on it
+     * @throws DirectoryInUseException if another process holds an exclusive lock, or this process holds any lock on it
      */
     public static Closeable lockForReading(Path file) throws IOException {
         return lock(file, true, StandardOpenOption.READ);
@@ -117,13 +117,13 @@ public final class LocalDisk implements Disk {
         Path parent = file.toAbsolutePath().normalize().getParent();
         Path key = parent == null ? file : parent.toRealPath().resolve(String.valueOf(file.getFileName()));
         if (!HELD.add(key)) {
-            throw new FolderInUseException(file + " is locked by this process");
+            throw new DirectoryInUseException(file + " is locked by this process");
         }
         try {
             FileChannel channel = FileChannel.open(file, options);
             if (tryLock(channel, shared) == null) {
                 channel.close();
-                throw new FolderInUseException(file + " is locked by another process");
+                throw new DirectoryInUseException(file + " is locked by another process");
             }
             return () -> {
                 channel.close();

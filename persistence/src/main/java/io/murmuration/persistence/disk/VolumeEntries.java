@@ -1,7 +1,7 @@
 package io.murmuration.persistence.disk;
 
 import io.murmuration.persistence.journal.SegmentId;
-import io.murmuration.persistence.snapshot.SnapshotFolder;
+import io.murmuration.persistence.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ public final class VolumeEntries {
     }
 
     private static boolean belongsToVolume(Disk disk, Path path, String name) throws IOException {
-        if (SnapshotFolder.Name.of(name) != null) {
+        if (SnapshotDirectory.Name.of(name) != null) {
             // A persistence id may begin with a dot, so the name of a snapshot is not enough to tell.
             return name.startsWith("._") && isAppleDouble(disk, path);
         }

@@ -69,7 +69,7 @@ public final class Recovery {
             }
             return recovered;
         } catch (DamagedJournalException e) {
-            throw e.withExtent(DamageSurvey.of(place, numbers).sentence());
+            throw e.withExtent(CorruptionScan.of(place, numbers).sentence());
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * Collects what an inspection finds while it reads all intact records: the content of each segment and, for a corrupt
  * journal, the locations of the corruption and of the surviving events.
  */
-public final class Salvage implements DamageSurvey.Finds {
+public final class Salvage implements CorruptionScan.Finds {
 
     private final boolean collects;
     /** The segments, if the journal is intact. */

@@ -38,14 +38,14 @@ public final class SnapshotFile {
     private SnapshotFile() {}
 
     /** Thrown when a snapshot file is corrupt. */
-    public static final class DamagedSnapshotException extends IOException {
+    public static final class CorruptSnapshotException extends IOException {
 
         private static final long serialVersionUID = 1L;
 
         private final long offset;
         private final String finding;
 
-        DamagedSnapshotException(Path file, long offset, String finding) {
+        CorruptSnapshotException(Path file, long offset, String finding) {
             super(file + " is corrupt at offset " + offset + ": " + finding);
             this.offset = offset;
             this.finding = finding;
@@ -126,11 +126,11 @@ public final class SnapshotFile {
         int read = DiskIo.readFully(file, prefix, 0);
         prefix.flip();
         if (read < PREFIX_BYTES || prefix.getLong(0) != MAGIC) {
-            throw new DamagedSnapshotException(path, 0, "it does not begin with a Murmuration snapshot header.");
+            throw new CorruptSnapshotException(path, 0, "it does not begin with a Murmuration snapshot header.");
         }
         int headBytes = prefix.getInt(12);
         if (headBytes < 0 || headBytes > Math.min(HEAD_BYTES_MAX, file.size() - PREFIX_BYTES)) {
-            throw new DamagedSnapshotException(path, 12, "the length of the header is invalid.");
+            throw new CorruptSnapshotException(path, 12, "the length of the header is invalid.");
         }
         ByteBuffer head = ByteBuffer.allocate(headBytes);
         DiskIo.readFully(file, head, PREFIX_BYTES);
@@ -139,20 +139,20 @@ public final class SnapshotFile {
         checksum.update(prefix.slice(0, PREFIX_BYTES - Integer.BYTES));
         checksum.update(head.duplicate());
         if ((int) checksum.getValue() != prefix.getInt(PREFIX_BYTES - Integer.BYTES)) {
-            throw new DamagedSnapshotException(path, 0, "the checksum of the header does not match.");
+            throw new CorruptSnapshotException(path, 0, "the checksum of the header does not match.");
         }
         if (prefix.getInt(8) != VERSION) {
-            throw new DamagedSnapshotException(
+            throw new CorruptSnapshotException(
                     path, 8, "it has the unsupported format version " + prefix.getInt(8) + ".");
         }
         Head decoded;
         try {
             decoded = decodeHead(head, PREFIX_BYTES + (long) headBytes);
         } catch (BufferUnderflowException e) {
-            throw new DamagedSnapshotException(path, PREFIX_BYTES, "the fields of the header do not match its length.");
+            throw new CorruptSnapshotException(path, PREFIX_BYTES, "the fields of the header do not match its length.");
         }
         if (head.hasRemaining() || decoded.stateBytes() < 0) {
-            throw new DamagedSnapshotException(path, PREFIX_BYTES, "the header is malformed.");
+            throw new CorruptSnapshotException(path, PREFIX_BYTES, "the header is malformed.");
         }
         return decoded;
     }
@@ -210,7 +210,7 @@ public final class SnapshotFile {
             if (!possible
                     || read < length
                     || blockHead.getInt(Integer.BYTES) != blockChecksum(checksum, number, block)) {
-                throw new DamagedSnapshotException(
+                throw new CorruptSnapshotException(
                         path, position, "block " + number + " is incomplete or its checksum does not match.");
             }
             sink.accept(block);

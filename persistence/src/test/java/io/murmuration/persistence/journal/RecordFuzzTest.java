@@ -97,7 +97,7 @@ final class RecordFuzzTest {
             disk.tamper(path, this::damageHead);
 
             check(
-                    SnapshotFile.DamagedSnapshotException.class,
+                    SnapshotFile.CorruptSnapshotException.class,
                     2L * SnapshotFile.BLOCK_BYTES,
                     () -> SnapshotFile.read(disk.openForReading(path), path, CRC32C::new));
         }
@@ -124,7 +124,7 @@ final class RecordFuzzTest {
         SegmentWriter.Place place =
                 new SegmentWriter.Place(disk, JournalFixture.JOURNAL, journal, JournalFixture.settings(SEGMENT_BYTES));
         List<Target> targets = new ArrayList<>();
-        DamageSurvey.of(place, new TreeSet<>(JournalFixture.segments(disk)), new DamageSurvey.Finds() {
+        CorruptionScan.of(place, new TreeSet<>(JournalFixture.segments(disk)), new CorruptionScan.Finds() {
             @Override
             public void record(SegmentReader reader, SegmentReader.Found found) {
                 targets.add(new Target(reader.path(), reader.header().id(), found));

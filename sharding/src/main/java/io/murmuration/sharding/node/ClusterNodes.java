@@ -61,19 +61,19 @@ final class ClusterNodes implements ClusterView {
     }
 
     @Override
-    public Namesake namesake() {
+    public Duplicate duplicate() {
         ClusterEvent.CurrentClusterState state = cluster.state();
         Member self = cluster.selfMember();
-        Namesake found = Namesake.NONE;
+        Duplicate found = Duplicate.NONE;
         for (Member member : state.getMembers()) {
             if (RUNNING.contains(member.status())
                     && !member.address().equals(self.address())
                     && name(member).filter(node::equals).isPresent()
                     && !state.getUnreachable().contains(member)) {
                 if (isUp(member) && (!isUp(self) || member.isOlderThan(self))) {
-                    return Namesake.OLDER;
+                    return Duplicate.OLDER;
                 }
-                found = Namesake.NEWER;
+                found = Duplicate.NEWER;
             }
         }
         return found;

@@ -6,7 +6,7 @@ import java.util.Set;
 /** What a node's failure detector knows of the other nodes. Only the agent's rounds call it. */
 public interface ClusterView {
     /** Another process with this node's name. The older of the two gets the messages for that name. */
-    enum Namesake {
+    enum Duplicate {
         /** There is none. */
         NONE,
         /** It joined the cluster before this one. */
@@ -19,7 +19,7 @@ public interface ClusterView {
     Set<String> reachable();
 
     /** {@return which other process that is reachable has this node's name} */
-    Namesake namesake();
+    Duplicate duplicate();
 
     /** Called in every round, because any node may become the placement leader. */
     default void note(long now) {}

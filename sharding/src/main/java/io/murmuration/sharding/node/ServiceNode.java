@@ -53,7 +53,7 @@ public final class ServiceNode {
     private final Replicas replicas;
     private final Agent agent;
     private final Rounds rounds;
-    private final NamesakeGuard namesake;
+    private final DuplicateNodeNameGuard nameGuard;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<String> refused = new CompletableFuture<>();
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
@@ -80,7 +80,7 @@ public final class ServiceNode {
         this.settings = context.settings();
         this.scheduler = context.scheduler();
         this.rounds = new Rounds(scheduler, this::attempt);
-        this.namesake = new NamesakeGuard(context, service);
+        this.nameGuard = new DuplicateNodeNameGuard(context, service);
         this.group = new PlacementGroup(context, definition, shards);
         this.replicas = new Replicas(context.groups(), group::slot, rounds::wakeUp);
         ReplicaTasks tasks = new ReplicaTasks(context, replicas, group::name, rounds::wakeUp);
@@ -120,7 +120,7 @@ public final class ServiceNode {
     private CompletionStage<Duration> round() {
         long began = scheduler.nanos();
         context.cluster().note(began);
-        if (namesake.standsBy(began)) {
+        if (nameGuard.standsBy(began)) {
             agent.standBy();
             // An initial member has started an empty replica, which a request to add this name could admit.
             return replicas.stopIfEmpty(PlacementMap.PLACEMENT).thenApply(stopped -> {
@@ -197,7 +197,7 @@ public final class ServiceNode {
 
     /** The placement group cannot bootstrap without all its initial members, even those that host no shard. */
     private CompletionStage<Void> resume() {
-        if (resumed || namesake.problem() != null) {
+        if (resumed || nameGuard.problem() != null) {
             return done();
         }
         List<String> members = settings.rules().initialMembers();
@@ -239,7 +239,7 @@ public final class ServiceNode {
 
     /** The Pekko cluster does not show that a node has stopped only this service. */
     private CompletionStage<Void> leave() {
-        if (!group.copy().nodes().containsKey(settings.node()) || namesake.problem() != null) {
+        if (!group.copy().nodes().containsKey(settings.node()) || nameGuard.problem() != null) {
             return done();
         }
         CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -332,7 +332,7 @@ public final class ServiceNode {
         if (rounds.isStopped()) {
             return stoppedMessage();
         }
-        String twin = namesake.problem();
+        String twin = nameGuard.problem();
         if (twin != null) {
             return twin;
         }

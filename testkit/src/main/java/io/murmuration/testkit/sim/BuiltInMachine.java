@@ -2,7 +2,7 @@ package io.murmuration.testkit.sim;
 
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.feed.Tallies;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import io.murmuration.testkit.sim.scenario.Jobs;
 import io.murmuration.testkit.sim.scenario.Registers;
 import io.murmuration.testkit.sim.scenario.Shelves;

@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim;
 
-import io.murmuration.testkit.sim.node.SimCall;
+import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.random.RunningGroup;
 import io.murmuration.testkit.sim.random.Simulation;
 import io.murmuration.testkit.sim.shards.ServiceSimulation;

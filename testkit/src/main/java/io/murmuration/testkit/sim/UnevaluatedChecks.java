@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim;
 import io.murmuration.AttemptLimit;
 import io.murmuration.Delivery;
 import io.murmuration.EffectHandler;
-import io.murmuration.testkit.sim.node.StateInvariant;
+import io.murmuration.testkit.sim.model.StateInvariant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,7 @@ final class OtherMutants {
                                 "recovered without an fsync",
                                 "recovery",
                                 "the previous process's unsynced writes count as durable")
-                        .patch("testkit/sim/node/SimDisk.java", "synced = count(); prefix", "prefix")
+                        .patch("testkit/sim/disk/SimDisk.java", "synced = count(); prefix", "prefix")
                         .caughtBy("NEVER_FORGETS", "BALLOT_FIRST"),
                 Mutant.of(
                                 "write acknowledged before the fsync",

@@ -48,7 +48,7 @@ final class PlacementMutants {
                                 "second process restarts its empty replica",
                                 "placement",
                                 "each round offers it to the group again")
-                        .patch("sharding/node/ServiceNode.java", "resumed || namesake.problem() != null", "resumed")
+                        .patch("sharding/node/ServiceNode.java", "resumed || nameGuard.problem() != null", "resumed")
                         .caughtByUnitTest("io.murmuration.testkit.sim.shards.SecondProcessTest"
                                 + "#doesNotStartItsPlacementReplicaAgainInEachRound"));
     }

@@ -120,7 +120,7 @@ final class ShardMutants {
     static List<Mutant> guards() {
         return List.of(
                 Mutant.of("second process of a name acts", AGENT, "an empty process evicts the node with the data")
-                        .patch(NODE + "ServiceNode.java", "if (namesake.standsBy(began)) {", "if (began == 0) {")
+                        .patch(NODE + "ServiceNode.java", "if (nameGuard.standsBy(began)) {", "if (began == 0) {")
                         .withShards("SECOND_PROCESS", "CRASH")
                         .caughtBy("NAMESAKE_KEEPS_REPLICAS")
                         .from(5),

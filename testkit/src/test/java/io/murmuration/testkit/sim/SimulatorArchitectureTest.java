@@ -25,6 +25,14 @@ final class SimulatorArchitectureTest {
                 .definedBy(vocabulary)
                 .layer("entry points")
                 .definedBy(resideInAPackage(SIM).and(DescribedPredicate.not(vocabulary)))
+                .layer("model")
+                .definedBy(SIM + ".model")
+                .layer("profile")
+                .definedBy(SIM + ".profile")
+                .layer("disk")
+                .definedBy(SIM + ".disk")
+                .layer("recovery")
+                .definedBy(SIM + ".recovery")
                 .layer("node")
                 .definedBy(SIM + ".node")
                 .layer("check")
@@ -42,23 +50,51 @@ final class SimulatorArchitectureTest {
                 .layer("shards")
                 .definedBy(SIM + ".shards")
                 .whereLayer("shards")
-                .mayOnlyAccessLayers("vocabulary", "node", "check", "engine", "availability", "feed")
+                .mayOnlyAccessLayers(
+                        "vocabulary",
+                        "model",
+                        "profile",
+                        "disk",
+                        "node",
+                        "check",
+                        "engine",
+                        "availability",
+                        "feed",
+                        "recovery")
                 .whereLayer("vocabulary")
                 .mayNotAccessAnyLayer()
-                .whereLayer("node")
+                .whereLayer("model")
                 .mayOnlyAccessLayers("vocabulary")
+                .whereLayer("profile")
+                .mayOnlyAccessLayers("vocabulary", "model")
+                .whereLayer("disk")
+                .mayOnlyAccessLayers("vocabulary", "model", "profile")
+                .whereLayer("node")
+                .mayOnlyAccessLayers("vocabulary", "model", "profile", "disk")
+                .whereLayer("recovery")
+                .mayOnlyAccessLayers("vocabulary", "model", "profile", "disk", "node")
                 .whereLayer("check")
-                .mayOnlyAccessLayers("vocabulary", "node")
+                .mayOnlyAccessLayers("vocabulary", "model", "profile", "disk", "node")
                 .whereLayer("random")
-                .mayOnlyAccessLayers("vocabulary", "node", "check", "engine", "availability", "feed")
+                .mayOnlyAccessLayers(
+                        "vocabulary",
+                        "model",
+                        "profile",
+                        "disk",
+                        "node",
+                        "check",
+                        "engine",
+                        "availability",
+                        "feed",
+                        "recovery")
                 .whereLayer("feed")
-                .mayOnlyAccessLayers("vocabulary", "node", "engine")
+                .mayOnlyAccessLayers("vocabulary", "model", "profile", "disk", "node", "engine")
                 .whereLayer("availability")
-                .mayOnlyAccessLayers("vocabulary", "node", "check", "engine")
+                .mayOnlyAccessLayers("vocabulary", "model", "profile", "disk", "node", "check", "engine")
                 .whereLayer("engine")
-                .mayOnlyAccessLayers("vocabulary", "node", "check")
+                .mayOnlyAccessLayers("vocabulary", "model", "profile", "disk", "node", "check")
                 .whereLayer("scenario")
-                .mayOnlyAccessLayers("vocabulary", "node", "check")
+                .mayOnlyAccessLayers("vocabulary", "model", "profile", "disk", "node", "check")
                 .check(new ClassFileImporter()
                         .withImportOption(location -> !location.contains("/test-classes/"))
                         .importPackages(SIM));

@@ -1,14 +1,14 @@
 package io.murmuration.testkit.sim;
 
 import io.murmuration.actor.Wire;
+import io.murmuration.testkit.sim.model.SimCall;
+import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.Environment;
 import io.murmuration.testkit.sim.node.Message;
-import io.murmuration.testkit.sim.node.SimCall;
-import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import io.murmuration.testkit.sim.scenario.Registers;
 import java.time.Duration;
 import java.util.ArrayList;

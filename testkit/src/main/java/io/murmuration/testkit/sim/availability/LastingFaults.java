@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim.availability;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.engine.SimNetwork;
 import io.murmuration.testkit.sim.node.StalledActors;
-import io.murmuration.testkit.sim.node.SteadyLoad;
+import io.murmuration.testkit.sim.profile.SteadyLoad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,10 +2,10 @@ package io.murmuration.testkit.sim.availability;
 
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
-import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
-import io.murmuration.testkit.sim.node.SteadyLoad;
+import io.murmuration.testkit.sim.profile.SimRandom;
+import io.murmuration.testkit.sim.profile.SteadyLoad;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;

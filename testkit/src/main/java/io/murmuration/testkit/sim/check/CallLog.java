@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.check;
 
-import io.murmuration.testkit.sim.node.SimCall;
+import io.murmuration.testkit.sim.model.SimCall;
 import java.util.List;
 
 /** Records the calls of a run and is notified when each one ends. */

@@ -2,7 +2,7 @@ package io.murmuration.testkit.sim.check;
 
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
-import io.murmuration.testkit.sim.node.SimGroup;
+import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

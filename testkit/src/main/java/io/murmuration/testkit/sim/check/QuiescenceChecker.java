@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.check;
 
 import io.murmuration.testkit.sim.Fault;
-import io.murmuration.testkit.sim.node.FaultProfile;
-import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.profile.FaultProfile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,7 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
-import io.murmuration.testkit.sim.node.SimGroup;
+import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.EntityState;
-import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.model.Invariant;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;

@@ -6,7 +6,7 @@ import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Snapshot;
-import io.murmuration.testkit.sim.node.SimGroup;
+import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.List;
 import java.util.Set;

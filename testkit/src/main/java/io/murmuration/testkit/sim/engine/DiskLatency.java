@@ -1,10 +1,10 @@
 package io.murmuration.testkit.sim.engine;
 
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.StalledActors;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.SimRandom;
 
 /** Chooses how long simulated disk operations take, and whether an fsync fails. Not thread-safe. */
 public final class DiskLatency {

@@ -1,17 +1,17 @@
 package io.murmuration.testkit.sim.engine;
 
 import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.Environment;
 import io.murmuration.testkit.sim.node.Event;
-import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.Message;
-import io.murmuration.testkit.sim.node.SimCall;
 import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.StalledActors;
 import io.murmuration.testkit.sim.node.Trace;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -109,11 +109,11 @@ public final class SimEngine {
         }
         steps++;
         try {
-            if (event.message() instanceof Event.Deed deed) {
-                if (!deed.what().isEmpty()) {
+            if (event.message() instanceof Event.ScheduledAction action) {
+                if (!action.what().isEmpty()) {
                     trace.add(steps, event);
                 }
-                deed.act().run();
+                action.act().run();
             } else if (node != null) {
                 deliver(event, node);
             }
@@ -174,17 +174,23 @@ public final class SimEngine {
 
     /** Schedules an action that belongs to no node. */
     public void later(long nanos, String what, Runnable act) {
-        add(now + nanos, null, Event.ANY_INSTANCE, null, null, new Event.Deed(what, act));
+        add(now + nanos, null, Event.ANY_INSTANCE, null, null, new Event.ScheduledAction(what, act));
     }
 
     /** Schedules an action for the current instance of a node's actor or process. A restart cancels it. */
     public void later(SimNode node, ActorKind actor, long nanos, String what, Runnable act) {
         long meant = node.instanceOf(actor);
-        add(now + nanos, node, meant, null, null, new Event.Deed(what.isEmpty() ? "" : node.label() + what, () -> {
-            if (node.up() && node.instanceOf(actor) == meant) {
-                act.run();
-            }
-        }));
+        add(
+                now + nanos,
+                node,
+                meant,
+                null,
+                null,
+                new Event.ScheduledAction(what.isEmpty() ? "" : node.label() + what, () -> {
+                    if (node.up() && node.instanceOf(actor) == meant) {
+                        act.run();
+                    }
+                }));
     }
 
     public void pause(SimNode node, long lasting) {

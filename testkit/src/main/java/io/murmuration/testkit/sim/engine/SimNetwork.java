@@ -1,11 +1,11 @@
 package io.murmuration.testkit.sim.engine;
 
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
 import io.murmuration.testkit.sim.node.StalledActors;
-import io.murmuration.testkit.sim.node.SteadyLoad;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.SimRandom;
+import io.murmuration.testkit.sim.profile.SteadyLoad;
 import java.util.Arrays;
 
 /**

@@ -7,8 +7,8 @@ import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.time.LocalTimeoutException;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.EventFormatter;
-import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.Trace;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class ViolationReports {
             return;
         }
         if (thrown instanceof TableFailed failure) {
-            node.disk().tables().requireExplained(node, failure);
+            node.disk().tables().requireExplained(node.name(), node.reseeds(), failure);
         }
         boolean expected = thrown instanceof FoldFailed
                 ? node.environment().mayFailToFold(node)

@@ -13,6 +13,7 @@ import io.murmuration.core.log.Effect.MembersChanged;
 import io.murmuration.core.log.Effect.RunDry;
 import io.murmuration.core.log.Effect.Write;
 import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.model.Invariant;
 
 /** Reports the effects that invariants depend on to the {@link SimObserver}, just before they are performed. */
 final class EffectObserver {

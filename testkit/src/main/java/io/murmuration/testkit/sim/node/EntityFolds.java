@@ -14,6 +14,7 @@ import io.murmuration.machine.internal.IndexCheck;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.spi.EntityState;
+import io.murmuration.testkit.sim.model.Invariant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -6,6 +6,8 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
+import io.murmuration.testkit.sim.model.Invariant;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

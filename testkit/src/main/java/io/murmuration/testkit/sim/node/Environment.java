@@ -7,6 +7,8 @@ import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.profile.JournalProfile;
+import io.murmuration.testkit.sim.profile.NodeLimits;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

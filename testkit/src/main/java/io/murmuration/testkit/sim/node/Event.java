@@ -29,7 +29,7 @@ public record Event(
      *
      * @param what its description in the trace, or empty to omit it
      */
-    public record Deed(String what, Runnable act) {
+    public record ScheduledAction(String what, Runnable act) {
         @Override
         public String toString() {
             return what;

@@ -11,6 +11,7 @@ import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Payload;
+import io.murmuration.testkit.sim.profile.FaultProfile;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;

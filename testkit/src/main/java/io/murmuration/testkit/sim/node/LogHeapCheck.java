@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.node;
 
 import io.murmuration.core.log.ReplicatedLog;
+import io.murmuration.testkit.sim.model.Invariant;
 import java.util.stream.LongStream;
 
 /** Checks {@link Invariant#LOG_BOUNDED} after a step of a Log. */

@@ -7,6 +7,7 @@ import io.murmuration.core.apply.HeapData;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.testkit.sim.model.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;

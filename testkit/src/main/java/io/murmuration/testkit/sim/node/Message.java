@@ -7,6 +7,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.snapshot.Effect;
+import io.murmuration.testkit.sim.model.SimCall;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;

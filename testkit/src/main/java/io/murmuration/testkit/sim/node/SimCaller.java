@@ -15,6 +15,9 @@ import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.data.Purge;
 import io.murmuration.machine.Command;
+import io.murmuration.testkit.sim.model.OperatorCall;
+import io.murmuration.testkit.sim.model.SimCall;
+import io.murmuration.testkit.sim.model.SimCodec;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -75,7 +78,7 @@ final class SimCaller implements Executor {
                 throw new IllegalArgumentException(
                         "No fold for the workload's command " + command + "; add one to the state machine.");
             }
-            return codec.asking(call, node, () -> submitter.ask(call.key, command, timeout));
+            return codec.asking(call, node.release(), () -> submitter.ask(call.key, command, timeout));
         }
         return submitter.call(
                 timeout,

@@ -24,6 +24,9 @@ import io.murmuration.core.client.Crowd;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.model.SimGroup;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -47,13 +50,13 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
     private boolean closed;
     private boolean stopped;
 
-    /** {@code placing} is null if the group starts with the process. */
-    SimGateway(SimNode node, @Nullable Placing placing, SimRandom random) {
+    /** {@code groupStart} is null if the group starts with the process. */
+    SimGateway(SimNode node, @Nullable GroupStart groupStart, SimRandom random) {
         super(node, ActorKind.GATEWAY);
         SimGroup group = node.group();
         CompletableFuture<String> ended = new CompletableFuture<>();
         AtomicBoolean leads = new AtomicBoolean();
-        this.settings = settings(node, placing);
+        this.settings = settings(node, groupStart);
         this.handle = new GatewayHandle(
                 this,
                 ended,
@@ -62,7 +65,7 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
                 new DeletionProgress(),
                 NO_METRICS,
                 node.host().memory().node());
-        this.caller = placing == null ? new SimCaller(node, handle, settings) : null;
+        this.caller = groupStart == null ? new SimCaller(node, handle, settings) : null;
         ClientSettings client = new ClientSettings(
                 group.name(),
                 node.name(),
@@ -71,7 +74,7 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
                 settings.gatewayBytesMax(),
                 node.environment().limits().machine().sessions().idle(),
                 new OtherGroups());
-        boolean hasReplica = placing == null || placing.kind() != Placing.Kind.CLIENT;
+        boolean hasReplica = groupStart == null || groupStart.kind() != GroupStart.Kind.CLIENT;
         GatewayDriver.Context context = new GatewayDriver.Context(
                 settings,
                 client,
@@ -90,13 +93,13 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
     }
 
     /** A Gateway ignores the settings of the log, the snapshots and the election. */
-    private static GroupSettings settings(SimNode node, @Nullable Placing placing) {
+    private static GroupSettings settings(SimNode node, @Nullable GroupStart groupStart) {
         long bytesMax = node.environment().limits().gatewayBytesMax();
         long ignored = 1 << 20;
         return new GroupSettings(
                 node.name(),
-                placing == null ? node.group().initialMembers() : placing.initialMembers(),
-                placing == null || placing.kind() != Placing.Kind.JOIN,
+                groupStart == null ? node.group().initialMembers() : groupStart.initialMembers(),
+                groupStart == null || groupStart.kind() != GroupStart.Kind.JOIN,
                 false,
                 node.group().electionTimeout(),
                 Duration.ofSeconds(5),
@@ -202,7 +205,7 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
         }
     }
 
-    /** A {@link SimCall} has already waited in the mailbox, as a {@link Message.Asked}. */
+    /** A {@code SimCall} has already waited in the mailbox, as a {@link Message.Asked}. */
     @Override
     public void tell(GatewayMessage message) {
         if (caller != null && message instanceof GatewayMessage.Mail) {

@@ -56,28 +56,28 @@ public final class SimGroupHost implements GroupHost {
 
     @Override
     public <S> Replica<S> start(Group<S> group, Supplier<Collection<String>> contacts) {
-        return replica(new Placing(
-                Placing.Kind.START, group, node(group.name()).startup().initialMembers(), contacts));
+        return replica(new GroupStart(
+                GroupStart.Kind.START, group, node(group.name()).startup().initialMembers(), contacts));
     }
 
     @Override
     public <S> Replica<S> create(Group<S> group, List<String> initialMembers, Supplier<Collection<String>> contacts) {
-        return replica(new Placing(Placing.Kind.CREATE, group, initialMembers, contacts));
+        return replica(new GroupStart(GroupStart.Kind.CREATE, group, initialMembers, contacts));
     }
 
     @Override
     public <S> Replica<S> join(Group<S> group, Supplier<Collection<String>> contacts) {
-        return replica(
-                new Placing(Placing.Kind.JOIN, group, List.of(node(group.name()).name()), contacts));
+        return replica(new GroupStart(
+                GroupStart.Kind.JOIN, group, List.of(node(group.name()).name()), contacts));
     }
 
     @SuppressWarnings("unchecked") // the replica runs the machine of the group that was passed
-    private <S> Replica<S> replica(Placing placing) {
-        SimNode node = unused(placing.group());
-        SimGateway gateway = node.place(placing);
-        Replica<?> replica = gateway.replica(placing.group().machine());
+    private <S> Replica<S> replica(GroupStart groupStart) {
+        SimNode node = unused(groupStart.group());
+        SimGateway gateway = node.place(groupStart);
+        Replica<?> replica = gateway.replica(groupStart.group().machine());
         gateways.put(replica, gateway);
-        started.put(placing.group().name(), replica);
+        started.put(groupStart.group().name(), replica);
         return (Replica<S>) replica;
     }
 
@@ -87,7 +87,7 @@ public final class SimGroupHost implements GroupHost {
             return known;
         }
         SimNode node = unused(group);
-        SimGateway gateway = node.place(new Placing(Placing.Kind.CLIENT, group, List.of(node.name()), contacts));
+        SimGateway gateway = node.place(new GroupStart(GroupStart.Kind.CLIENT, group, List.of(node.name()), contacts));
         RemoteClient client = gateway.client(group.machine());
         started.put(group.name(), client);
         return client;
@@ -155,7 +155,7 @@ public final class SimGroupHost implements GroupHost {
     /** Stands in for the stream of {@link Replica#watchGroup}. */
     private record Watcher(SimGateway gateway, Consumer<GroupChange> listener) implements GroupSubscriber {
         @Override
-        public void told(long version, GroupChange change) {
+        public void onChange(long version, GroupChange change) {
             gateway.node.complete(() -> {
                 listener.accept(change);
                 gateway.tell(new WatchMessage.AskGroup(this, version));

@@ -17,27 +17,27 @@ import org.jspecify.annotations.Nullable;
 final class SimLifecycle implements ReplicaLifecycle.Host {
     final ReplicaLifecycle core;
     private final SimNode node;
-    private final @Nullable Placing placing;
+    private final @Nullable GroupStart groupStart;
 
-    /** {@code placing} is null if the group starts with the process. */
-    SimLifecycle(SimNode node, @Nullable Placing placing) {
+    /** {@code groupStart} is null if the group starts with the process. */
+    SimLifecycle(SimNode node, @Nullable GroupStart groupStart) {
         this.node = node;
-        this.placing = placing;
-        Supplier<Collection<String>> contacts = placing == null ? null : placing.contacts();
+        this.groupStart = groupStart;
+        Supplier<Collection<String>> contacts = groupStart == null ? null : groupStart.contacts();
         if (contacts == null && node.environment().suggested() != null) {
             contacts = () -> Objects.requireNonNull(node.environment().suggested());
         }
-        boolean placed = contacts != null && (placing == null || placing.kind() != Placing.Kind.START);
-        boolean create = placing != null && placing.kind() == Placing.Kind.CREATE;
+        boolean placed = contacts != null && (groupStart == null || groupStart.kind() != GroupStart.Kind.START);
+        boolean create = groupStart != null && groupStart.kind() == GroupStart.Kind.CREATE;
         this.core = new ReplicaLifecycle(new StartMode(create, false, placed, contacts), this);
     }
 
     @Override
     public ReplicaLifecycle.Settings settings() {
         SimNode.Startup startup = node.startup();
-        List<String> initialMembers = placing == null ? startup.initialMembers() : placing.initialMembers();
+        List<String> initialMembers = groupStart == null ? startup.initialMembers() : groupStart.initialMembers();
         boolean joins = node.environment().suggested() != null && !initialMembers.contains(node.name());
-        boolean configured = !joins && (placing == null || placing.kind() == Placing.Kind.START);
+        boolean configured = !joins && (groupStart == null || groupStart.kind() == GroupStart.Kind.START);
         return new ReplicaLifecycle.Settings(
                 node.name(),
                 joins ? List.of(node.name()) : initialMembers,

@@ -10,10 +10,10 @@ final class SimLookup extends SimActor implements LookupDriver.Host {
     final LookupDriver driver;
     private List<String> members = List.of();
 
-    SimLookup(SimNode node, Placing placing) {
+    SimLookup(SimNode node, GroupStart groupStart) {
         super(node, ActorKind.GROUP);
         this.driver = new LookupDriver(
-                node.group().name(), node.name(), node.group().electionTimeout(), placing.contacts(), this);
+                node.group().name(), node.name(), node.group().electionTimeout(), groupStart.contacts(), this);
     }
 
     List<String> members() {

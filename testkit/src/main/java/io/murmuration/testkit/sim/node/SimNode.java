@@ -28,6 +28,10 @@ import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.machine.spi.EntityState;
+import io.murmuration.testkit.sim.disk.SimDisk;
+import io.murmuration.testkit.sim.model.SimCall;
+import io.murmuration.testkit.sim.model.SimGroup;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.io.StreamCorruptedException;
 import java.util.List;
 import java.util.Objects;
@@ -72,7 +76,7 @@ public final class SimNode {
     private Startup startup;
 
     /** Null unless an application has started the group in this process. */
-    private @Nullable Placing placing;
+    private @Nullable GroupStart groupStart;
 
     private @Nullable SimLookup lookup;
 
@@ -129,18 +133,18 @@ public final class SimNode {
     }
 
     private void startLifecycle() {
-        lifecycle = new SimLifecycle(this, placing).core;
+        lifecycle = new SimLifecycle(this, groupStart).core;
         lifecycle.start();
     }
 
     /** Starts a replica or a client for an application. */
-    SimGateway place(Placing how) {
-        placing = how;
+    SimGateway place(GroupStart how) {
+        groupStart = how;
         closed = false;
         gatewayInstance++;
         SimGateway started = new SimGateway(this, how, random.split());
         gateway = started;
-        if (how.kind() == Placing.Kind.CLIENT) {
+        if (how.kind() == GroupStart.Kind.CLIENT) {
             lookup = new SimLookup(this, how);
             lookup.driver.start();
         } else {
@@ -178,7 +182,7 @@ public final class SimNode {
         lookup = null;
         timers.forget(ActorKind.GROUP);
         running(gateway).receive(new GatewayMessage.Close(why, true));
-        if (placing != null) {
+        if (groupStart != null) {
             gateway = null;
             gatewayInstance++;
             timers.forget(ActorKind.GATEWAY);
@@ -205,7 +209,7 @@ public final class SimNode {
         SimGateway ended = gateway;
         forget();
         gateway = null;
-        placing = null;
+        groupStart = null;
         lookup = null;
         unplaced = null;
         lifecycle = null;
@@ -271,7 +275,7 @@ public final class SimNode {
     }
 
     /** Whether the replica ignores its own state until it has another member's. */
-    boolean reseeds() {
+    public boolean reseeds() {
         return lifecycle != null && lifecycle.reseeds();
     }
 
@@ -286,7 +290,7 @@ public final class SimNode {
 
     /** The group as an application has started it in this process, or null. */
     public @Nullable Group<?> definition() {
-        return placing == null ? null : placing.group();
+        return groupStart == null ? null : groupStart.group();
     }
 
     /** The API of the running replica. */

@@ -17,6 +17,8 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.testkit.sim.Violation;
+import io.murmuration.testkit.sim.model.Invariant;
+import io.murmuration.testkit.sim.model.SimCall;
 import java.util.List;
 
 /** Observes every step, and throws {@link Violation} when an invariant fails. */

@@ -10,6 +10,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StartingPoint;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.UUID;
@@ -76,8 +77,8 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
                 startFromDisk();
             }
         } else {
-            if (message instanceof GroupMessage.MustHalt news && running() && !lifecycle.leaving()) {
-                node.environment().observer().halts(node, news.halt());
+            if (message instanceof GroupMessage.MustHalt update && running() && !lifecycle.leaving()) {
+                node.environment().observer().halts(node, update.halt());
             } else if (message instanceof GroupMessage.Deleted && !lifecycle.leaving()) {
                 node.environment().observer().deleted(node);
             }

@@ -10,6 +10,8 @@ import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.model.SimCodec;
+import io.murmuration.testkit.sim.profile.NodeLimits;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.UnaryOperator;

@@ -9,6 +9,9 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.Snapshots;
+import io.murmuration.testkit.sim.model.Invariant;
+import io.murmuration.testkit.sim.model.SimCodec;
+import io.murmuration.testkit.sim.profile.NodeLimits;
 import java.util.UUID;
 import java.util.function.Supplier;
 

@@ -6,6 +6,7 @@ import io.murmuration.actor.driver.Erasure;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.JournalRange;
+import io.murmuration.testkit.sim.disk.SimDisk;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -12,6 +12,8 @@ import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.snapshot.Effect;
 import io.murmuration.core.snapshot.Snapshots;
+import io.murmuration.testkit.sim.disk.SimDisk;
+import io.murmuration.testkit.sim.model.Invariant;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -11,6 +11,10 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.testkit.Reordered;
+import io.murmuration.testkit.sim.disk.SimTableDisk;
+import io.murmuration.testkit.sim.disk.SimTableFiles;
+import io.murmuration.testkit.sim.model.Invariant;
+import io.murmuration.testkit.sim.model.SimCodec;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -19,8 +23,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the production {@link TableSnapshots} to a simulated disk, as SnapshotCoder does. Not thread-safe. */
-final class SimTables implements TableSnapshots.Heads {
-    static final long SNAPSHOT_BYTES_MAX = 1 << 30;
+public final class SimTables implements TableSnapshots.Heads {
+    public static final long SNAPSHOT_BYTES_MAX = 1 << 30;
     static final long KEY_BYTES_MAX = 1L << 32;
 
     final SimTableFiles files;

@@ -4,6 +4,7 @@ import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.model.time.LinkWindow;
 import io.murmuration.machine.spi.EntityState;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

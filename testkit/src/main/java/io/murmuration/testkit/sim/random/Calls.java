@@ -5,7 +5,7 @@ import io.murmuration.machine.Query;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.testkit.sim.Call;
 import io.murmuration.testkit.sim.Call.Outcome;
-import io.murmuration.testkit.sim.node.SimCall;
+import io.murmuration.testkit.sim.model.SimCall;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
-import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

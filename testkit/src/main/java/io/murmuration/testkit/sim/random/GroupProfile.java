@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.testkit.sim.Fault;
-import io.murmuration.testkit.sim.node.FaultProfile;
-import io.murmuration.testkit.sim.node.SimGroup;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.model.SimGroup;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.time.Duration;
 import java.util.List;
 

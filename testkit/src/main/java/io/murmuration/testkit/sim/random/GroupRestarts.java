@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 

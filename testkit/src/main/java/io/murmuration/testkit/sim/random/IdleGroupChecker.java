@@ -5,9 +5,9 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.testkit.sim.check.ManagedChecker;
 import io.murmuration.testkit.sim.engine.SimEngine;
-import io.murmuration.testkit.sim.node.FaultProfile;
-import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.profile.FaultProfile;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -78,7 +78,7 @@ final class IdleGroupChecker {
     }
 
     private long undelivered(long index) {
-        return checker.undelivered(any(), index, simulation.world()::isRefused);
+        return checker.undelivered(any(), index, simulation.receivers()::isRefused);
     }
 
     private void watch(long nanos) {

@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.testkit.sim.engine.SimEngine;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.SimRandom;
 
 /**
  * Schedules periods without requests or random faults, so that groups become quiescent, and then injects a fault while

@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim.random;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

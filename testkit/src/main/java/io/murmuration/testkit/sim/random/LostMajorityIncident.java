@@ -7,10 +7,10 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.Snapshot;
-import io.murmuration.testkit.sim.node.SimCall;
+import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
-import io.murmuration.testkit.sim.node.SurvivorDisk;
+import io.murmuration.testkit.sim.profile.SimRandom;
+import io.murmuration.testkit.sim.recovery.SurvivorDisk;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

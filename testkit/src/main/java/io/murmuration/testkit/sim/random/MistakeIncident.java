@@ -2,9 +2,9 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.testkit.sim.check.ForkChecker;
-import io.murmuration.testkit.sim.node.SimDisk;
+import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;

@@ -4,9 +4,9 @@ import io.murmuration.actor.ElectionMessage;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.FaultProfile;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.Set;
 
 /**

@@ -4,11 +4,11 @@ import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Halt;
-import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
-import io.murmuration.testkit.sim.node.SimRandom;
-import io.murmuration.testkit.sim.node.SurvivorDisk;
+import io.murmuration.testkit.sim.profile.SimRandom;
+import io.murmuration.testkit.sim.recovery.SurvivorDisk;
 import java.util.List;
 import java.util.Objects;
 

@@ -4,10 +4,10 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.Arrays;
 
 /**

@@ -11,14 +11,14 @@ import io.murmuration.testkit.sim.check.InvariantChecker;
 import io.murmuration.testkit.sim.check.LeadershipChecker;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
 import io.murmuration.testkit.sim.engine.EngineGroup;
+import io.murmuration.testkit.sim.model.SimCall;
+import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.FaultProfile;
-import io.murmuration.testkit.sim.node.SimCall;
-import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
-import io.murmuration.testkit.sim.node.SteadyLoad;
 import io.murmuration.testkit.sim.node.TableProfile;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.SimRandom;
+import io.murmuration.testkit.sim.profile.SteadyLoad;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +124,7 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
 
     @Override
     public EffectRunner effects(SimNode node) {
-        return simulation.world().runner(node, machine(node));
+        return simulation.receivers().runner(node, machine(node));
     }
 
     @Override

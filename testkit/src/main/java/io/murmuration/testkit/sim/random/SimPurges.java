@@ -2,9 +2,9 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.Message;
-import io.murmuration.testkit.sim.node.PurgeStart;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.SimRandom;
+import io.murmuration.testkit.sim.recovery.PurgeStart;
 import java.util.function.Consumer;
 
 /**

@@ -7,14 +7,14 @@ import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.check.ManagedTally;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.feed.SimProjections;
+import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.FaultProfile;
-import io.murmuration.testkit.sim.node.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
-import io.murmuration.testkit.sim.node.SteadyLoad;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.node.Trace;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.SimRandom;
+import io.murmuration.testkit.sim.profile.SteadyLoad;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -38,7 +38,7 @@ public final class Simulation implements Deployment {
     private final IdlePeriods idlePeriods;
     private final RollingUpgrades upgrades;
     private final TableProfile tables;
-    private final OutsideWorld world;
+    private final EffectReceivers receivers;
     private final SimProjections projections;
     private final ManagedTally tally = new ManagedTally();
     private final boolean managed;
@@ -75,7 +75,7 @@ public final class Simulation implements Deployment {
                 new TableProfile(Objects.requireNonNull(named.machine().initial()), seed, profile.has(Fault.DISTANCE));
         this.managed = application.managed();
         this.upgrades = new RollingUpgrades(this, named, managed, engine.random("upgrades"));
-        this.world = new OutsideWorld(this, application.handlers(), engine.random("receivers"));
+        this.receivers = new EffectReceivers(this, application.handlers(), engine.random("receivers"));
         this.injector = new FaultInjector(
                 this, profile, engine.random("faults"), new NodeDownHints(this, allowed, engine.random("hints")));
         addGroups(named.foundedBy(profile.initialMembers(nodes, engine.random("members"))), callers, application);
@@ -133,7 +133,7 @@ public final class Simulation implements Deployment {
     /** Runs an operator incident on the recovered group, if this run has one. */
     public void runIncident() {
         incident = true;
-        world.beginIncident();
+        receivers.beginIncident();
         OperatorIncident.run(this, engine.random("incident"));
     }
 
@@ -230,7 +230,7 @@ public final class Simulation implements Deployment {
         idlePeriods.calm();
         upgrades.calm();
         tables.calm();
-        world.calm();
+        receivers.calm();
         replicas.forEach(replica -> replica.disk().full(false));
         nodes().stream().filter(node -> !node.up()).forEach(node -> node.host().start());
     }
@@ -302,8 +302,8 @@ public final class Simulation implements Deployment {
         return projections;
     }
 
-    OutsideWorld world() {
-        return world;
+    EffectReceivers receivers() {
+        return receivers;
     }
 
     public ManagedTally tally() {

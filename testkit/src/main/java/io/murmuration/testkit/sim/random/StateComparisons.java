@@ -1,11 +1,11 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.client.HashCollector;
+import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.ActorKind;
-import io.murmuration.testkit.sim.node.Invariant;
 import io.murmuration.testkit.sim.node.Message;
 import io.murmuration.testkit.sim.node.SimNode;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.scenario;
 
 import io.murmuration.testkit.sim.Violation;
-import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.model.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 

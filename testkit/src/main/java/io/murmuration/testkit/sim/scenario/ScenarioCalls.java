@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim.scenario;
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.machine.Command;
 import io.murmuration.testkit.sim.check.CallLog;
-import io.murmuration.testkit.sim.node.SimCall;
+import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.Workload;
-import io.murmuration.testkit.sim.node.SimRandom;
+import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;

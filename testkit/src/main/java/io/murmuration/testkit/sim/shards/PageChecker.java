@@ -5,7 +5,7 @@ import io.murmuration.machine.Page;
 import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
-import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.model.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.murmuration.testkit.sim.shards;
 
+import io.murmuration.testkit.sim.disk.SimTableDisk;
 import io.murmuration.testkit.sim.engine.SimEngine;
-import io.murmuration.testkit.sim.node.Invariant;
-import io.murmuration.testkit.sim.node.PurgeStart;
-import io.murmuration.testkit.sim.node.SimRandom;
-import io.murmuration.testkit.sim.node.SimTableDisk;
+import io.murmuration.testkit.sim.model.Invariant;
+import io.murmuration.testkit.sim.profile.SimRandom;
+import io.murmuration.testkit.sim.recovery.PurgeStart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Workload;
-import io.murmuration.testkit.sim.node.StateInvariant;
+import io.murmuration.testkit.sim.model.StateInvariant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

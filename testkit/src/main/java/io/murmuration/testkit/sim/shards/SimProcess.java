@@ -137,12 +137,12 @@ final class SimProcess implements ClusterView {
     }
 
     @Override
-    public Namesake namesake() {
+    public Duplicate duplicate() {
         return simulation.processes().stream()
                 .filter(other -> other != this && other.name().equals(name()) && reaches(other))
-                .map(other -> other.since < since ? Namesake.OLDER : Namesake.NEWER)
+                .map(other -> other.since < since ? Duplicate.OLDER : Duplicate.NEWER)
                 .findFirst()
-                .orElse(Namesake.NONE);
+                .orElse(Duplicate.NONE);
     }
 
     private boolean reaches(SimProcess other) {

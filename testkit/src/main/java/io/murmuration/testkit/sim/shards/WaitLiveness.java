@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.testkit.sim.engine.SimEngine;
-import io.murmuration.testkit.sim.node.Invariant;
+import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.shards.ServiceWaiters.Wait;
 import io.murmuration.testkit.sim.shards.TracedService.Asked;

@@ -30,6 +30,8 @@ import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.disk.SimDisk;
+import io.murmuration.testkit.sim.model.SimCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -42,6 +42,8 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.EntityState;
+import io.murmuration.testkit.sim.disk.SimDisk;
+import io.murmuration.testkit.sim.model.SimCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

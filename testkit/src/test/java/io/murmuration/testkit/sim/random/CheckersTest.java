@@ -13,7 +13,7 @@ import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.check.ForkChecker;
 import io.murmuration.testkit.sim.check.LeadershipChecker;
-import io.murmuration.testkit.sim.node.SimCall;
+import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;

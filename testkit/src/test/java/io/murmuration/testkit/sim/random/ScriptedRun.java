@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.random;
 
-import io.murmuration.testkit.sim.node.SimGroup;
+import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.Trace;
 import io.murmuration.testkit.sim.scenario.Registers;

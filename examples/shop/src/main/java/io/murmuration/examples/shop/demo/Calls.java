@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /** Blocking calls that outlast a failover. */
 final class Calls {
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final Duration ATTEMPT = Duration.ofSeconds(20);
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -69,6 +69,6 @@ final class Calls {
 
     private static boolean pause(long start) {
         LockSupport.parkNanos(PAUSE.toNanos());
-        return System.nanoTime() - start < PATIENCE.toNanos();
+        return System.nanoTime() - start < TIMEOUT.toNanos();
     }
 }

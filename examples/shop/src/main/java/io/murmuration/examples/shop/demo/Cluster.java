@@ -61,7 +61,7 @@ final class Cluster implements AutoCloseable {
                     .options(temporary, "-Dshop.report=" + (report == null ? "" : report.url()))
                     .begin());
         }
-        nodes.forEach(node -> node.awaitReady(Calls.PATIENCE));
+        nodes.forEach(node -> node.awaitReady(Calls.TIMEOUT));
         client = MurmurationNode.start(NodeConfig.load(options("demo", "-Dmurmuration.bootstrap.storage=off")));
         shop = client.start(SERVICE);
     }
@@ -139,7 +139,7 @@ final class Cluster implements AutoCloseable {
                         "--token-file",
                         tokenFile.toString())
                 .begin();
-        if (verify.awaitExit(Calls.PATIENCE) != 0) {
+        if (verify.awaitExit(Calls.TIMEOUT) != 0) {
             throw new IllegalStateException("murmuration verify has failed." + verify.output());
         }
     }

@@ -73,7 +73,7 @@ public final class Demo {
         say("Killed " + leader.name() + ", the leader of shard 0, with SIGKILL after "
                 + buyers.model().size() + " orders.");
         awaitOrders(buyers, done, orders / 2);
-        leader.begin().awaitReady(Calls.PATIENCE);
+        leader.begin().awaitReady(Calls.TIMEOUT);
         say("Restarted " + leader.name() + ".");
         if (report != null) {
             cluster.awaitBalance();
@@ -84,7 +84,7 @@ public final class Demo {
             say("Killed " + owner.name() + ", which ran the projection of shard 0, after "
                     + buyers.model().size() + " orders.");
             done.join();
-            owner.begin().awaitReady(Calls.PATIENCE);
+            owner.begin().awaitReady(Calls.TIMEOUT);
             say("Restarted " + owner.name() + ".");
         }
         done.join();

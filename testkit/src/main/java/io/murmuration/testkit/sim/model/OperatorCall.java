@@ -1,0 +1,35 @@
+package io.murmuration.testkit.sim.model;
+
+import io.murmuration.core.apply.Machine;
+import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.Intervention.Kind;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.Response;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator's change to pending work, which a built-in workload submits like a command. It has no fold.
+ *
+ * @param key the key of the timer, or that of the effect
+ */
+public record OperatorCall(Kind kind, String key) implements Command<Void> {
+    /** Takes the id of an effect from a node's list, as an operator does. That list may be stale. */
+    public Intervention on(@Nullable Machine<?> listed, SimCodec codec) {
+        if (listed == null || !(kind == Kind.RETRY_EFFECT || kind == Kind.DISCARD_EFFECT)) {
+            return new Intervention(kind, ManagedState.Timer.idOf(key));
+        }
+        // Every other time the last, so that effects are also taken from the middle of their queues.
+        boolean last = listed.applied().index() % 2 == 0;
+        return new Intervention(
+                kind,
+                listed.managed().effects().stream()
+                        .filter(effect -> effect.key().equals(key))
+                        // Discarding that too would give up the answer on purpose.
+                        .filter(effect -> !(codec.decode(effect.value()) instanceof Response<?, ?> answer
+                                && answer.status() == Response.Status.UNKNOWN))
+                        .reduce((one, next) -> last ? next : one)
+                        .map(effect -> effect.id().toString())
+                        .orElse(""));
+    }
+}

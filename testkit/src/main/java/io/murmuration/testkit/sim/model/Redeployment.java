@@ -1,0 +1,64 @@
+package io.murmuration.testkit.sim.model;
+
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The codec of one release. All releases in a simulation share their classes, so a value says itself how a release has
+ * changed its type.
+ */
+public record Redeployment(SimCodec shared, int release) implements Codec {
+    /** A command whose type differs between releases. */
+    public interface Changing {
+        /** Whether the release's constructor accepts this value. */
+        default boolean isReadableBy(int release) {
+            return true;
+        }
+
+        /** Differs between releases that order the components differently. */
+        default int layoutIn(int release) {
+            return 0;
+        }
+    }
+
+    @Override
+    public Object decode(Encoded encoded) {
+        Object value = shared.decode(encoded);
+        if (value instanceof Changing changing && !changing.isReadableBy(release)) {
+            throw new CodecException("Release " + release + " cannot read " + value + ".", null);
+        }
+        return value;
+    }
+
+    @Override
+    public Encoded encode(Object value) {
+        return shared.encode(value);
+    }
+
+    @Override
+    public long contents(Encoded command) {
+        return shared.contents(command);
+    }
+
+    @Override
+    public EncodedState encodeState(Object state, long bytesMax) {
+        return shared.encodeState(state, bytesMax);
+    }
+
+    @Override
+    public Object decodeState(EncodedState encoded) {
+        return shared.decodeState(encoded);
+    }
+
+    @Override
+    public byte[] hashState(Object state, BooleanSupplier cancelled) {
+        return shared.hashState(state, cancelled);
+    }
+
+    @Override
+    public boolean isImmutable(Object value) {
+        return shared.isImmutable(value);
+    }
+}

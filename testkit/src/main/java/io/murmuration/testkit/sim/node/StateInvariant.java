@@ -1,6 +1,0 @@
-package io.murmuration.testkit.sim.node;
-
-import java.util.function.Predicate;
-
-/** A user-defined invariant that every state must satisfy. */
-public record StateInvariant(String what, Predicate<Object> holds) {}
