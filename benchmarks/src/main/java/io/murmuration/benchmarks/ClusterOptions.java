@@ -1,6 +1,7 @@
 package io.murmuration.benchmarks;
 
 import io.murmuration.benchmarks.CounterCluster.Setup;
+import io.murmuration.benchmarks.measure.JvmOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,7 +10,7 @@ import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** The command-line options for a cluster of three nodes without a client process. */
-final class ClusterOptions {
+public final class ClusterOptions {
     @Option(names = "--dir", description = "A directory on the disk to measure (default: the temporary directory).")
     private Path folder = Path.of(System.getProperty("java.io.tmpdir"));
 
@@ -20,7 +21,7 @@ final class ClusterOptions {
     private List<String> jvm = new ArrayList<>();
 
     /** The command line overrides the given JVM options and settings. */
-    Setup setup(List<String> jvmDefaults, Map<String, String> defaults) {
+    public Setup setup(List<String> jvmDefaults, Map<String, String> defaults) {
         List<String> options = new ArrayList<>(List.of("-XX:-UsePerfData", "-Djava.net.preferIPv4Stack=true"));
         options.addAll(jvmDefaults);
         options.addAll(jvm);

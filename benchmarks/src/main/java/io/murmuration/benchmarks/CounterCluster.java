@@ -1,6 +1,7 @@
 package io.murmuration.benchmarks;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.benchmarks.measure.Recorder;
 import io.murmuration.testkit.jvm.FreePorts;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the counter's node processes and an optional client process. */
-final class CounterCluster implements AutoCloseable {
+public final class CounterCluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(2);
     private static final String CLIENT = "client";
 
@@ -53,19 +54,20 @@ final class CounterCluster implements AutoCloseable {
      * @param jvm JVM options
      * @param settings settings for the nodes and the client
      */
-    record Setup(int nodes, int groups, boolean client, Path folder, List<String> jvm, Map<String, String> settings) {}
+    public record Setup(
+            int nodes, int groups, boolean client, Path folder, List<String> jvm, Map<String, String> settings) {}
 
-    CounterCluster(Setup setup) {
+    public CounterCluster(Setup setup) {
         this(setup, CounterNode.class);
     }
 
     /** Creates a cluster whose nodes run another program. */
-    CounterCluster(Setup setup, Class<?> main) {
+    public CounterCluster(Setup setup, Class<?> main) {
         this(setup, setup.nodes(), main, CounterClient.class);
     }
 
     /** Creates a cluster in which only the first {@code members} nodes are initial members. */
-    CounterCluster(Setup setup, int members, Class<?> main, Class<?> clientMain) {
+    public CounterCluster(Setup setup, int members, Class<?> main, Class<?> clientMain) {
         cluster = JvmCluster.createIn(setup.folder());
         cluster.options(setup.jvm().toArray(String[]::new));
         this.setup = setup;
@@ -105,7 +107,7 @@ final class CounterCluster implements AutoCloseable {
     }
 
     /** Starts all processes and runs the body. A failure includes their output. */
-    void run(JvmCluster.Body body) throws Exception {
+    public void run(JvmCluster.Body body) throws Exception {
         cluster.run(() -> {
             cluster.startAll(START);
             body.run();
@@ -118,7 +120,7 @@ final class CounterCluster implements AutoCloseable {
     }
 
     /** Returns the cluster's processes, followed by this one. */
-    Stream<ProcessHandle> processes() {
+    public Stream<ProcessHandle> processes() {
         return Stream.concat(cluster.nodes().stream().map(JvmNode::handle), Stream.of(ProcessHandle.current()));
     }
 
@@ -140,7 +142,7 @@ final class CounterCluster implements AutoCloseable {
         };
     }
 
-    JvmNode node(String name) {
+    public JvmNode node(String name) {
         return nodes.stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
@@ -148,12 +150,12 @@ final class CounterCluster implements AutoCloseable {
     }
 
     /** Returns the client process, which the setup must include. */
-    JvmNode client() {
+    public JvmNode client() {
         return Objects.requireNonNull(client, "This cluster has no client process.");
     }
 
     /** All nodes, without the client. */
-    List<JvmNode> nodes() {
+    public List<JvmNode> nodes() {
         return List.copyOf(nodes);
     }
 
@@ -161,7 +163,7 @@ final class CounterCluster implements AutoCloseable {
      * Splits a load among processes: {@code perSecond} requests per second or, if that is 0, a closed loop with
      * {@code open} requests in flight.
      */
-    static Recorder.Measured load(
+    public static Recorder.Measured load(
             List<JvmNode> processes, Operation operation, int open, int payload, Duration time, long perSecond)
             throws Exception {
         int count = processes.size();
@@ -181,7 +183,7 @@ final class CounterCluster implements AutoCloseable {
     }
 
     /** Waits for the result of a load of the given duration. */
-    static Recorder.Measured measured(CompletableFuture<String> load, Duration time) throws Exception {
+    public static Recorder.Measured measured(CompletableFuture<String> load, Duration time) throws Exception {
         String answer = load.get(time.toSeconds() + 60, TimeUnit.SECONDS);
         if (answer.startsWith("!")) {
             throw new IllegalStateException("The load generator failed: " + answer);
@@ -190,7 +192,7 @@ final class CounterCluster implements AutoCloseable {
     }
 
     /** Waits until all nodes report the same leader, and returns its name. */
-    String leader() throws Exception {
+    public String leader() throws Exception {
         long end = System.nanoTime() + START.toNanos();
         while (System.nanoTime() < end) {
             List<String> named = new ArrayList<>();

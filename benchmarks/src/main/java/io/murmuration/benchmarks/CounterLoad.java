@@ -5,6 +5,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import io.murmuration.GroupClient;
 import io.murmuration.Replica;
+import io.murmuration.benchmarks.measure.ClosedLoop;
+import io.murmuration.benchmarks.measure.OpenLoop;
+import io.murmuration.benchmarks.measure.Recorder;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
@@ -16,9 +19,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Generates load in the current process and reports the result. Thread-safe. */
-final class CounterLoad {
+public final class CounterLoad {
     /** The setting for the number of groups. */
-    static final String GROUPS = "benchmark.groups";
+    public static final String GROUPS = "benchmark.groups";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -46,7 +49,7 @@ final class CounterLoad {
     }
 
     /** The names of the groups. */
-    static List<String> groups(Config settings) {
+    public static List<String> groups(Config settings) {
         return IntStream.rangeClosed(1, settings.getInt(GROUPS))
                 .mapToObj(number -> "counter-" + number)
                 .toList();
@@ -103,7 +106,7 @@ final class CounterLoad {
         return operation.local() ? group.local().get() : group.read().get();
     }
 
-    static String json(Recorder.Measured measured) {
+    public static String json(Recorder.Measured measured) {
         try {
             return JSON.writeValueAsString(measured);
         } catch (JsonProcessingException e) {

@@ -7,7 +7,7 @@ package io.murmuration.benchmarks;
  * @param readPercent the percentage of reads; the other requests are durable commands
  * @param local whether reads use the local replica's state instead of being linearizable
  */
-record Operation(String name, int readPercent, boolean local) {
+public record Operation(String name, int readPercent, boolean local) {
     /** The valid names, for help and error messages. */
     static final String KNOWN = "add, read, local, mix (which is mix:90) or mix:PERCENT of reads, 1 to 99";
 
@@ -16,7 +16,7 @@ record Operation(String name, int readPercent, boolean local) {
     /** Coprime to 100, so that consecutive requests spread reads and commands evenly. */
     private static final int STEP = 37;
 
-    static Operation of(String name) {
+    public static Operation of(String name) {
         return switch (name) {
             case "add" -> new Operation(name, 0, false);
             case "read" -> new Operation(name, PERCENT, false);

@@ -1,5 +1,7 @@
 package io.murmuration.benchmarks;
 
+import io.murmuration.benchmarks.measure.JvmOption;
+import io.murmuration.benchmarks.measure.Recorder;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

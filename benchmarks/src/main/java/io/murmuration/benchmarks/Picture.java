@@ -3,6 +3,7 @@ package io.murmuration.benchmarks;
 import de.erichseifert.vectorgraphics2d.Processors;
 import de.erichseifert.vectorgraphics2d.VectorGraphics2D;
 import de.erichseifert.vectorgraphics2d.util.PageSize;
+import io.murmuration.benchmarks.measure.Medians;
 import java.awt.BasicStroke;
 import java.awt.Color;
 import java.io.BufferedOutputStream;

@@ -1,6 +1,6 @@
 package io.murmuration.benchmarks.peers;
 
-import io.murmuration.benchmarks.OpenLoop;
+import io.murmuration.benchmarks.measure.OpenLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -1,6 +1,6 @@
 package io.murmuration.benchmarks.peers.jgroups;
 
-import io.murmuration.benchmarks.PeerFront;
+import io.murmuration.benchmarks.compare.PeerFront;
 import io.murmuration.benchmarks.peers.CounterStore;
 import io.murmuration.benchmarks.peers.JvmAdapter;
 import io.murmuration.benchmarks.peers.PeerClient;

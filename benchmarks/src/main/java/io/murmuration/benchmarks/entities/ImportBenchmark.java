@@ -1,0 +1,126 @@
+package io.murmuration.benchmarks.entities;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.murmuration.benchmarks.ClusterOptions;
+import io.murmuration.benchmarks.CounterCluster;
+import io.murmuration.benchmarks.measure.Checks;
+import io.murmuration.testkit.jvm.JvmCluster;
+import io.murmuration.tool.MurmurationCommand;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Compares an import with sending the same entities as commands, and with an import of a tenth of them. */
+@Command(
+        name = "run import",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        showDefaultValues = true,
+        description =
+                "Imports entities of about 200 bytes from CSV in a 256 MB heap, and sends them to three local members.")
+final class ImportBenchmark implements Callable<Integer> {
+    private static final int WINDOW_MILLIS = 3_000;
+
+    @Option(names = "--rows", description = "Rows of the larger file.")
+    private int rows = 2_000_000;
+
+    @Option(names = "--warm-up", description = "Seconds of commands before they are measured.")
+    private int warmUp = 35;
+
+    @Option(names = "--repeat", description = "Rounds.")
+    private int repeat = 3;
+
+    @Mixin
+    private ClusterOptions options = new ClusterOptions();
+
+    private ImportBenchmark() {}
+
+    public static void main(String[] words) {
+        System.exit(new CommandLine(new ImportBenchmark()).execute(words));
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        if (rows < 10 || repeat < 1 || warmUp < 0) {
+            throw new CommandLine.ParameterException(new CommandLine(this), "It needs at least 10 rows and one round.");
+        }
+        double large = importSeconds(rows);
+        double small = importSeconds(rows / 10);
+        double[] rates = new double[repeat];
+        try (JvmCluster scratch = JvmCluster.create();
+                CounterCluster cluster = RowsBenchmark.startOnDisk(options, scratch, FeedNode.class)) {
+            cluster.run(() -> {
+                FeedBenchmark.answer(cluster.node("n1"), "lead silent 0");
+                FeedBenchmark.write(cluster, "silent", WINDOW_MILLIS + 1_000 * warmUp);
+                for (int round = 0; round < repeat; round++) {
+                    rates[round] = FeedBenchmark.write(cluster, "silent", WINDOW_MILLIS)
+                            .perSecond();
+                }
+            });
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "Import: %,.0f rows/s, commands: %,.0f/s, ratio %.1f%n%,d rows: %.1f s, a tenth: %.1f s, ratio %.1f%n",
+                rows / large,
+                median(rates),
+                rows / large / median(rates),
+                rows,
+                large,
+                small,
+                large / small);
+        return 0;
+    }
+
+    /** Includes the start of the JVM. */
+    private double importSeconds(int count) throws IOException, InterruptedException {
+        Path csv = Files.createTempFile("import", ".csv");
+        Path backup = Path.of(csv + ".backup");
+        double[] seconds = new double[repeat];
+        try {
+            try (Writer out = Files.newBufferedWriter(csv)) {
+                out.write("key,text\n");
+                for (int row = 0; row < count; row++) {
+                    out.write("k" + Integer.toHexString(row * 0x9E3779B1) + ",\""
+                            + EntityNode.randomText(EntityNode.VALUE_BYTES).replace("\"", "\"\"") + "\"\n");
+                }
+            }
+            for (int round = 0; round < repeat; round++) {
+                long start = System.nanoTime();
+                Process process = new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java")
+                                        .toString(),
+                                "-Xmx256m",
+                                "-XX:+UseSerialGC",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                MurmurationCommand.class.getName(),
+                                "import",
+                                csv.toString(),
+                                "--out=" + backup,
+                                "--definition=" + FeedNode.class.getName() + ".silent")
+                        .redirectErrorStream(true)
+                        .start();
+                String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
+                Checks.check(process.waitFor() == 0, printed);
+                seconds[round] = (System.nanoTime() - start) / 1e9;
+                Files.delete(backup);
+            }
+        } finally {
+            Files.delete(csv);
+        }
+        return median(seconds);
+    }
+
+    private static double median(double[] values) {
+        return Arrays.stream(values).sorted().toArray()[values.length / 2];
+    }
+}

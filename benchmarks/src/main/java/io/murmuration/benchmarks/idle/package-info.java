@@ -1,0 +1,5 @@
+/** The cost of idle groups. */
+@NullMarked
+package io.murmuration.benchmarks.idle;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,264 @@
+package io.murmuration.benchmarks.soak;
+
+import static io.murmuration.benchmarks.measure.Checks.check;
+
+import io.murmuration.benchmarks.measure.ClosedLoop;
+import io.murmuration.benchmarks.measure.OpenLoop;
+import io.murmuration.benchmarks.soak.SoakMachine.Account;
+import io.murmuration.benchmarks.soak.SoakMachine.Accounts;
+import io.murmuration.benchmarks.soak.SoakMachine.Kind;
+import io.murmuration.machine.Page;
+import io.murmuration.sharding.ShardedService;
+import io.murmuration.testkit.jvm.JvmCluster;
+import io.murmuration.testkit.jvm.JvmNode;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The steps of one {@link Soak}. All times scale with the length of the load. Not thread-safe. */
+final class SoakRun {
+    private static final double LOAD_SHARE = 0.7;
+    private static final int IN_FLIGHT = 1_024;
+    private static final int SAMPLES = 720;
+    private static final int REPEATED_MAX = 20_000;
+
+    /** A shorter load has time for only one restart. */
+    private static final int LONG_RUN_SECONDS = 300;
+
+    private final Plan plan;
+    private final SoakCluster cluster;
+    private final ShardedService service;
+    private final SoakVerdict verdict;
+    private final SoakReport report;
+    private final SoakModel model;
+    private final SoakClient client;
+
+    /** When the load ends, in nanoseconds from its start. It is open until the last fault is over. */
+    private volatile long loadNanos = Long.MAX_VALUE;
+
+    /** The load's length in seconds, the number of permanent accounts, and a command's timeout. */
+    record Plan(int seconds, int timers, Duration timeout, long seed) {}
+
+    SoakRun(Plan plan, SoakCluster cluster, ShardedService service, SoakVerdict verdict, SoakReport report) {
+        this.plan = plan;
+        this.cluster = cluster;
+        this.service = service;
+        this.verdict = verdict;
+        this.report = report;
+        this.model = new SoakModel(plan.timers(), plan.seed(), verdict);
+        this.client = new SoakClient(
+                (key, deposit) -> service.ask(key, deposit, plan.timeout()), model, verdict, plan.timeout());
+    }
+
+    void run() throws Exception {
+        try {
+            long limit = cluster.number(cluster.nodes().get(0), "limit");
+            report.step("Creating %,d accounts, each with a timer.", plan.timers());
+            sendAll("the creation of the accounts", plan.timers(), slot -> client.sendUntilApplied(model.create(slot)));
+            long rate = measureRate();
+            SoakMonitor monitor = new SoakMonitor(cluster.nodes(), client, verdict);
+            try {
+                load(rate, monitor);
+                audit();
+                compareKeyed();
+                cluster.requireRunning();
+            } finally {
+                report.memory(monitor.peakResident(), limit);
+            }
+        } finally {
+            client.stopRetrying();
+        }
+    }
+
+    private long measureRate() {
+        Duration time = Duration.ofMillis(Math.min(60_000, plan.seconds() * 100L));
+        report.step("Warming up, and measuring the capacity.");
+        closedLoop(time, () -> client.send(model.next()));
+        double capacity = closedLoop(time, () -> client.send(model.next()));
+        long rate = (long) Math.ceil(LOAD_SHARE * capacity);
+        check(rate > 0, "No command succeeded while the capacity was measured.");
+        report.step(
+                "The capacity is %,.0f commands per second with %,d in flight. Offering %,d.",
+                capacity, IN_FLIGHT, rate);
+        return rate;
+    }
+
+    /** Returns the successful commands per second. */
+    private double closedLoop(Duration time, Supplier<CompletionStage<?>> request) {
+        return cluster.await("a closed loop", new ClosedLoop(request).run(IN_FLIGHT, time))
+                .perSecond();
+    }
+
+    private void load(long rate, SoakMonitor monitor) throws Exception {
+        try (monitor) {
+            monitor.sampleEvery(Math.max(1, plan.seconds() / SAMPLES));
+            CompletableFuture<Void> load =
+                    CompletableFuture.runAsync(() -> offer(rate), task -> new Thread(task, "open-loop").start());
+            injectFaults(monitor);
+            double end = Math.max(plan.seconds(), monitor.second());
+            loadNanos = (long) (end * 1e9);
+            waitUntil(end, monitor);
+            cluster.await("the end of the load", load);
+            cluster.until(() -> "the outcomes of all commands", client::isSettled);
+            report.step(
+                    "The load has ended after %,.0f s. Latency: p50 %,.0f ms, p99 %,.0f ms, maximum %,.0f ms.",
+                    end, monitor.latencyMillis(50), monitor.latencyMillis(99), monitor.latencyMillis(100));
+            report.cpu(monitor.samples(), end);
+        } finally {
+            loadNanos = 0;
+            report.plot(monitor.samples(), rate);
+            verdict.failures().forEach(line -> report.step("%s", line));
+        }
+    }
+
+    private void offer(long rate) {
+        long early = rate * earlySeconds();
+        long stride = Math.max(10, early / REPEATED_MAX);
+        AtomicLong offered = new AtomicLong();
+        OpenLoop.pace(System.nanoTime(), rate, offset -> offset < loadNanos, due -> {
+            long number = offered.getAndIncrement();
+            client.offer(due, number < early && number % stride == 0);
+        });
+    }
+
+    private int earlySeconds() {
+        return Math.min(60, plan.seconds() / 6);
+    }
+
+    /** In a long run, the faults avoid the second and the last sixth of the load, whose CPU times are compared. */
+    private void injectFaults(SoakMonitor monitor) throws Exception {
+        waitUntil(0.05 * plan.seconds(), monitor);
+        if (plan.seconds() >= LONG_RUN_SECONDS) {
+            JvmNode restarted = busiestLeader();
+            fault("kill " + restarted.name(), monitor, () -> {
+                restarted.kill();
+                report.step("Killed %s.", restarted.name());
+                cluster.restart(restarted);
+                report.step("%s has restarted and caught up.", restarted.name());
+            });
+            waitUntil(0.4 * plan.seconds(), monitor);
+        }
+
+        JvmNode wiped = busiestLeader();
+        fault("kill and refill " + wiped.name(), monitor, () -> {
+            wiped.kill();
+            SoakCluster.wipe(wiped);
+            report.step("Killed %s, and deleted its data.", wiped.name());
+            cluster.restart(wiped);
+            report.step("%s is refilled, and votes in all shards.", wiped.name());
+        });
+
+        waitUntil(0.7 * plan.seconds(), monitor);
+        fault("backup", monitor, () -> {
+            report.step("Taking a backup.");
+            report.step("The backup has %,d bytes.", cluster.backUp());
+        });
+    }
+
+    private JvmNode busiestLeader() throws InterruptedException {
+        Map<JvmNode, Long> led = new LinkedHashMap<>();
+        cluster.until(() -> "a leader", () -> {
+            cluster.nodes().forEach(node -> led.put(node, cluster.number(node, "leaders")));
+            return Collections.max(led.values()) > 0;
+        });
+        Map.Entry<JvmNode, Long> most = Collections.max(led.entrySet(), Map.Entry.comparingByValue());
+        report.step("%s leads %d of the shards.", most.getKey().name(), most.getValue());
+        return most.getKey();
+    }
+
+    private void fault(String name, SoakMonitor monitor, JvmCluster.Body body) throws Exception {
+        double start = monitor.second();
+        monitor.readProcesses();
+        try {
+            body.run();
+        } finally {
+            report.fault(new SoakChart.Span(name, start, monitor.second()));
+        }
+    }
+
+    private void waitUntil(double second, SoakMonitor monitor) throws InterruptedException {
+        for (int minute = (int) monitor.second() / 60; monitor.second() < second; cluster.pause()) {
+            if (monitor.second() >= 60 * (minute + 1)) {
+                report.progress(++minute, monitor.samples());
+            }
+        }
+    }
+
+    private void audit() throws Exception {
+        List<SoakClient.Acknowledged> early = client.kept();
+        check(!early.isEmpty(), "No command of the first " + earlySeconds() + " s succeeded.");
+        sendAll("the repeats of early commands", early.size(), number -> client.repeat(early.get(number)));
+        report.step("Repeated %,d commands of the first %d s with their keys.", early.size(), earlySeconds());
+
+        long accounts = model.accounts();
+        for (JvmNode node : cluster.nodes()) {
+            cluster.awaitCaughtUp(node);
+            cluster.awaitAnswer(node, "timers", accounts);
+        }
+        JvmNode first = cluster.nodes().get(0);
+        report.step(
+                "Each node has the expected %,d pending timers. The shards retain %,d keys.",
+                accounts, cluster.number(first, "keys"));
+
+        model.compare(Stream.iterate(
+                        Optional.of(page(Optional.empty())),
+                        Optional::isPresent,
+                        last -> last.flatMap(Page::next).map(next -> page(Optional.of(next))))
+                .flatMap(page -> page.orElseThrow().entries().stream())
+                .iterator());
+        report.step(
+                "Compared %,d accounts with the model, after %,d deletions and %,d timers that were due.",
+                accounts, model.appliedOf(Kind.DELETE), model.appliedOf(Kind.REMIND));
+
+        for (int shard = 0; shard < service.definition().shards(); shard++) {
+            long members = cluster.number(first, "verify " + shard);
+            check(members == cluster.nodes().size(), "Shard " + shard + " has " + members + " members.");
+        }
+        report.step("All nodes, including the refilled one, have the same state in every shard.");
+        cluster.checkBackup();
+        report.step("The backup is intact.");
+    }
+
+    private Page<Account> page(Optional<String> next) {
+        return cluster.await("a page of accounts", service.query(new Accounts(next), Duration.ofMinutes(1)));
+    }
+
+    /** Runs last, when the tables hold the most keys. The order flips each round, so that drift cancels out. */
+    private void compareKeyed() {
+        Duration window = Duration.ofMillis(Math.min(10_000, plan.seconds() * 10L));
+        int rounds = plan.seconds() < LONG_RUN_SECONDS ? 2 : 6;
+        double keyed = 0;
+        double unkeyed = 0;
+        for (int turn = 0; turn < 2 * rounds; turn++) {
+            if (turn % 4 == 0 || turn % 4 == 3) {
+                keyed += closedLoop(window, () -> service.ask(model.newKey(), model.annotation(), plan.timeout()));
+            } else {
+                unkeyed += closedLoop(window, () -> service.ask(model.annotation(), plan.timeout()));
+            }
+        }
+        report.keyed(keyed / rounds, unkeyed / rounds);
+    }
+
+    /** The client reports the outcomes to the model and the verdict. */
+    private void sendAll(String what, int count, IntFunction<CompletionStage<?>> request) throws InterruptedException {
+        Semaphore room = new Semaphore(IN_FLIGHT);
+        for (int number = 0; number < count; number++) {
+            if (!room.tryAcquire(1, TimeUnit.SECONDS)) {
+                cluster.until(() -> what, room::tryAcquire);
+            }
+            CompletionStage<?> unused = request.apply(number).whenComplete((reply, failure) -> room.release());
+        }
+        cluster.until(() -> what, () -> room.availablePermits() == IN_FLIGHT);
+    }
+}

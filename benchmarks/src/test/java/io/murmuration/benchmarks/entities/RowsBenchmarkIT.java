@@ -1,0 +1,28 @@
+package io.murmuration.benchmarks.entities;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+final class RowsBenchmarkIT {
+    @Test
+    void reportsBothRatios(@TempDir Path folder) {
+        StringWriter out = new StringWriter();
+        int code = RowsBenchmark.run(
+                new PrintWriter(out, true),
+                "--rows=1000",
+                "--warm-up=0",
+                "--repeat=1",
+                "--window=300",
+                "--dir=" + folder,
+                "-J-XX:TieredStopAtLevel=1");
+        assertThat(code).as(out.toString()).isZero();
+        assertThat(out.toString()).containsSubsequence("one index", "ratio", "ten times the rows", "ratio");
+    }
+}

@@ -1,0 +1,40 @@
+package io.murmuration.benchmarks.soak;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The soak in about two minutes. It measures the machine's capacity, so nothing may run beside it. */
+@Tag("slow")
+final class SoakIT {
+    @Test
+    void threeSmallNodesCarryTheLoadThroughAKillARefillAndABackup(@TempDir Path data) throws IOException {
+        StringWriter out = new StringWriter();
+        Path directory = Path.of("target", "soak");
+
+        // On two cores, the optimizing compilers of four new JVMs would take much of so short a run.
+        int code = Soak.run(
+                new PrintWriter(out, true),
+                "--seconds=60",
+                "--timers=10000",
+                "-Dmurmuration.sharding.concurrent-moves-per-node=8",
+                "--out=" + directory,
+                "--dir=" + data,
+                "-J-XX:TieredStopAtLevel=1");
+
+        System.out.println(out);
+        assertThat(code).as(out.toString()).isZero();
+        assertThat(Files.readString(directory.resolve("report.html")))
+                .contains("The soak passed", ">kill and refill n", ">backup<", "late against early", "Keyed against")
+                .containsPattern("after [1-9][\\d,]* deletions and [1-9][\\d,]* timers")
+                .doesNotContain("ABOVE the container limit");
+        assertThat(data).isEmptyDirectory();
+    }
+}
