@@ -878,11 +878,15 @@
                 <configuration>
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <updatePomFile>true</updatePomFile>
-                  <flattenMode>resolveCiFriendliesOnly</flattenMode>
                   <pomElements>
+                    <parent>keep</parent>
+                    <name>keep</name>
+                    <properties>keep</properties>
+                    <dependencyManagement>keep</dependencyManagement>
+                    <dependencies>keep</dependencies>
+                    <profiles>remove</profiles>
                     <description>expand</description>
                     <url>expand</url>
-                    <licenses>expand</licenses>
                     <scm>expand</scm>
                     <developers>expand</developers>
                   </pomElements>

@@ -131,9 +131,9 @@
             <configuration>
               <outputDirectory>${project.build.directory}</outputDirectory>
               <updatePomFile>true</updatePomFile>
-              <!-- Takes the other elements from the profile "release", but not its mode, which keeps the parent. -->
-              <flattenMode combine.self="override"/>
               <pomElements>
+                <parent>remove</parent>
+                <properties>remove</properties>
                 <name>keep</name>
                 <description>keep</description>
                 <dependencyManagement>extended_interpolate</dependencyManagement>
