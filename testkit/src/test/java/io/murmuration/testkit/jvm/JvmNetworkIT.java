@@ -127,7 +127,9 @@ final class JvmNetworkIT {
         ok(a, "send", 1);
         assertSilent(b);
         passes(b, a);
-        assertThat(call(a, "connect", SILENCE_MILLIS)).isEqualTo(TIMEOUT);
+        // Another port, because the relay may still complete this attempt just after the healing.
+        String other = ask(b, "listen 127.0.0.1:" + FreePorts.take(1).get(0));
+        assertThat(ask(a, "connect " + other + " " + SILENCE_MILLIS)).isEqualTo(TIMEOUT);
         network.heal();
         assertThat(call(b, "receive", LONG_MILLIS)).isEqualTo("1");
 
