@@ -10,12 +10,11 @@ import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.codec.cbor.Manifest;
 import io.murmuration.codec.cbor.ReleasedRecords;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.model.Digest;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -66,13 +65,8 @@ final class ReplyShape {
     /** The hash of the description. Never 0, which means no shape. */
     long hash() {
         byte[] words = toString().getBytes(StandardCharsets.UTF_8);
-        try {
-            long hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(words))
-                    .getLong();
-            return hash == 0 ? 1 : hash;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("This JDK lacks SHA-256, which every JDK must provide.", e);
-        }
+        long hash = ByteBuffer.wrap(Digest.sha256().digest(words)).getLong();
+        return hash == 0 ? 1 : hash;
     }
 
     @Override

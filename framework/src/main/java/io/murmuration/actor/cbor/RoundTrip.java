@@ -1,7 +1,6 @@
 package io.murmuration.actor.cbor;
 
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -16,16 +15,12 @@ import io.murmuration.codec.cbor.EscapingGenerator;
 import io.murmuration.codec.cbor.InstanceFields;
 import io.murmuration.codec.cbor.WriteMode;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URL;
 import java.nio.ByteBuffer;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -385,15 +380,8 @@ public final class RoundTrip {
 
     private byte[] digest(Object value) {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            OutputStream bytes = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
-            try (JsonGenerator out = new EscapingGenerator(mapper.createGenerator(bytes))) {
-                mapper.writer()
-                        .withAttribute(WriteMode.class, WriteMode.ESCAPED)
-                        .writeValue(out, value);
-            }
-            return digest.digest();
-        } catch (IOException | NoSuchAlgorithmException e) {
+            return EscapingGenerator.digest(mapper, WriteMode.ESCAPED, value);
+        } catch (IOException e) {
             throw new IllegalStateException("A " + value.getClass().getName() + " cannot be encoded again: " + e, e);
         }
     }

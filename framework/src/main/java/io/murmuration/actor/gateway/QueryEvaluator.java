@@ -42,8 +42,8 @@ public final class QueryEvaluator {
     /** Returns the error message for a query without a handler. */
     String unknown(Query<?> query) {
         Class<?> type = SealedTypes.classOf(query);
-        return "No query handler for " + name(type) + " in group " + group + "; add .answering(" + type.getSimpleName()
-                + ".class, ...) to its state machine on all nodes.";
+        return "No query handler for " + RequestSubmitter.name(type) + " in group " + group + "; add .answering("
+                + type.getSimpleName() + ".class, ...) to its state machine on all nodes.";
     }
 
     /** A read function that receives the {@link FeedReader} in place of the state. */
@@ -58,7 +58,7 @@ public final class QueryEvaluator {
         } catch (TableFailed disk) {
             throw disk;
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
-            String name = name(SealedTypes.classOf(query));
+            String name = RequestSubmitter.name(SealedTypes.classOf(query));
             LOG.debug("[{} machine] a query failed query={} index={}", group, name, index, thrown);
             NotAppliedException.QueryFailed failed = new NotAppliedException.QueryFailed(
                     "The query " + name + " failed at index " + index + " of group " + group + ": " + describe(thrown)
@@ -75,10 +75,5 @@ public final class QueryEvaluator {
         String text = thrown.toString();
         String cut = text.length() <= DESCRIPTION_CHARS_MAX ? text : text.substring(0, DESCRIPTION_CHARS_MAX) + "...";
         return cut.endsWith(".") ? cut : cut + ".";
-    }
-
-    private static String name(Class<?> type) {
-        Class<?> outer = type.getEnclosingClass();
-        return outer == null ? type.getSimpleName() : name(outer) + "." + type.getSimpleName();
     }
 }

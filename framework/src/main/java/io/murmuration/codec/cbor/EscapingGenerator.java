@@ -2,7 +2,12 @@ package io.murmuration.codec.cbor;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.core.model.Digest;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +19,16 @@ public final class EscapingGenerator extends JsonGeneratorDelegate {
 
     public EscapingGenerator(JsonGenerator target) {
         super(target, false);
+    }
+
+    /** The SHA-256 of a value's encoding, which is not held in memory. */
+    public static byte[] digest(ObjectMapper mapper, WriteMode mode, Object value) throws IOException {
+        MessageDigest digest = Digest.sha256();
+        OutputStream bytes = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
+        try (JsonGenerator out = new EscapingGenerator(mapper.createGenerator(bytes))) {
+            mapper.writer().withAttribute(WriteMode.class, mode).writeValue(out, value);
+        }
+        return digest.digest();
     }
 
     public static boolean needsEscaping(String text) {

@@ -2,7 +2,6 @@ package io.murmuration.codec.cbor;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -17,13 +16,10 @@ import com.fasterxml.jackson.databind.ser.std.JsonValueSerializer;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.RoundTrip;
+import io.murmuration.core.model.Digest;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -237,19 +233,11 @@ public final class HashedParts {
     /** The hash of what an object's own serializer writes. */
     byte[] serializedHash(Object value) {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            if (isProtobuf(value.getClass())) {
-                return digest.digest(
-                        (byte[]) value.getClass().getMethod("toByteArray").invoke(value));
-            }
-            OutputStream bytes = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
-            try (JsonGenerator out = new EscapingGenerator(mapper.createGenerator(bytes))) {
-                mapper.writer()
-                        .withAttribute(WriteMode.class, WriteMode.CANONICAL)
-                        .writeValue(out, value);
-            }
-            return digest.digest();
-        } catch (IOException | ReflectiveOperationException | NoSuchAlgorithmException e) {
+            return isProtobuf(value.getClass())
+                    ? Digest.sha256().digest((byte[])
+                            value.getClass().getMethod("toByteArray").invoke(value))
+                    : EscapingGenerator.digest(mapper, WriteMode.CANONICAL, value);
+        } catch (IOException | ReflectiveOperationException e) {
             throw new IllegalArgumentException("a " + value.getClass().getName() + " cannot be encoded: " + e, e);
         }
     }

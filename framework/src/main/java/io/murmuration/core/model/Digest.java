@@ -15,8 +15,13 @@ public final class Digest implements HashSink {
 
     /** An empty digest. */
     public Digest() {
+        sha = sha256();
+    }
+
+    /** A SHA-256 for callers that have bytes instead of values. */
+    public static MessageDigest sha256() {
         try {
-            sha = MessageDigest.getInstance("SHA-256");
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("This JDK lacks SHA-256, which every JDK must provide.", e);
         }
