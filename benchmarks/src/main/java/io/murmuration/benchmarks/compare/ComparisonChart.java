@@ -73,7 +73,8 @@ final class ComparisonChart {
         double scale = (PANEL - 2 * MARGIN) / (most - least);
         Formatter svg = new Formatter(Locale.ROOT);
         svg.format(
-                "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %d %d' font-family='sans-serif' font-size='14'>%n",
+                "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %d %d'"
+                        + " font-family='sans-serif' font-size='14'>%n",
                 LEFT + PANEL * PANELS.size(), TOP + ROW * systems.size() + 10);
         svg.format("<rect width='100%%' height='100%%' fill='white'/>%n");
         text(svg, 12, 24, "start", "Murmuration's throughput divided by the other system's (logarithmic scale)");
