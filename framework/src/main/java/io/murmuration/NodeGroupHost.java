@@ -74,6 +74,11 @@ final class NodeGroupHost implements GroupHost {
     }
 
     @Override
+    public void requireStartable(Group<?> group) {
+        node.requireStartable(group);
+    }
+
+    @Override
     public CommandEncoder encoder(Group<?> group) {
         return node.encoder(group);
     }

@@ -124,4 +124,12 @@ public interface GroupHost {
     default @Nullable HttpMemory httpMemory() {
         return null;
     }
+
+    /**
+     * Checks the settings that a replica of this group needs, for code that starts it later in the background.
+     *
+     * @throws IllegalArgumentException if {@link #join} would refuse the group for its types or this node's settings
+     * @since 0.4.0
+     */
+    default void requireStartable(Group<?> group) {}
 }

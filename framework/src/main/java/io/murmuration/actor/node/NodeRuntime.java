@@ -157,6 +157,19 @@ public final class NodeRuntime {
         return start(group, settings, checked(group), mode, running);
     }
 
+    /** Throws what {@link #place} would for the group's types and this node's settings. */
+    public void requireStartable(Group<?> group) {
+        var unused = checked(group);
+        requireSettings(group, placedSettings(null));
+    }
+
+    private void requireSettings(Group<?> group, GroupSettings settings) {
+        ReplayOverride.parse(system.settings().config().getStringList(ReplayOverride.KEY));
+        if (Blueprint.hasTable(group.machine().options())) {
+            NodeTables.of(system).requireUsable(group.name(), settings);
+        }
+    }
+
     /** Without initial members, this node's name serves as a placeholder. */
     private GroupSettings placedSettings(@Nullable List<String> initialMembers) {
         Config config = system.settings().config();
@@ -235,10 +248,7 @@ public final class NodeRuntime {
 
     private <S> Replica<S> start(
             Group<S> group, GroupSettings settings, Codec codec, StartMode mode, Map<String, Replica<?>> running) {
-        ReplayOverride.parse(system.settings().config().getStringList(ReplayOverride.KEY));
-        if (Blueprint.hasTable(group.machine().options())) {
-            NodeTables.of(system).requireUsable(group.name(), settings);
-        }
+        requireSettings(group, settings);
         DeletionProgress deletion = new DeletionProgress();
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         // Runs on the GroupActor's thread, so that the stop cannot hit a later start of the same name.

@@ -65,6 +65,10 @@ public final class ShardGroups {
                         + " .handling(" + effect.getSimpleName() + ".class, ...) to its definition.");
             }
         }
-        Murmuration.codec(system, Group.of(definition.name(), machines.apply(0)));
+        Group<?> any = Group.of(definition.name(), machines.apply(0));
+        Murmuration.codec(system, any);
+        if (host) {
+            Murmuration.get(system).host().requireStartable(any);
+        }
     }
 }

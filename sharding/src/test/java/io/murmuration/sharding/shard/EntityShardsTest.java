@@ -17,6 +17,7 @@ import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.Query;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,7 @@ import org.apache.pekko.persistence.testkit.PersistenceTestKitPlugin;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -211,5 +213,29 @@ class EntityShardsTest implements ShardClients {
 
     private static <T> T get(CompletionStage<T> stage) {
         return stage.toCompletableFuture().join();
+    }
+
+    @Test
+    void aHostRefusesAtOnceIfItCannotStoreEntities(@TempDir Path directory) {
+        ActorTestKit onDisk = ActorTestKit.create(
+                "disk",
+                ConfigFactory.parseMap(Map.of(
+                                "pekko.actor.provider",
+                                "local",
+                                "murmuration.node",
+                                "n1",
+                                "murmuration.data-dir",
+                                directory.toString(),
+                                "murmuration.entities.storage",
+                                "disk"))
+                        .withFallback(ConfigFactory.load()));
+        try {
+            ShardGroups groups = new ShardGroups(ShardedGroup.of("disk", counts().build(), TWO), this);
+
+            groups.check(onDisk.system(), false);
+            assertThatThrownBy(() -> groups.check(onDisk.system(), true)).hasMessageContaining("murmuration-rocksdb");
+        } finally {
+            onDisk.shutdownTestKit();
+        }
     }
 }
