@@ -20,6 +20,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -139,6 +140,23 @@ final class PostgresProjectionIT extends ProjectionContract {
             assertThatThrownBy(() -> join(projection.rebuild())).hasMessageContaining("onReset");
             broken.set(false);
             assertCurrent(mistake, projection);
+        }
+    }
+
+    @Test
+    void aFailingResetIsNamedByEveryShardWhileTheFeedIsEmpty() throws Exception {
+        List<Projection> started = startService(3, 1 << 30).stream()
+                .map(orders -> builder("unready", orders, (connection, event) -> {})
+                        .onReset((connection, shard) -> execute(connection, "DELETE FROM missing"))
+                        .start())
+                .toList();
+        try {
+            awaitStatus(
+                    started.get(0),
+                    all -> all.allMatch(shard ->
+                            shard.failure().contains("reset") && shard.failure().contains("missing")));
+        } finally {
+            started.forEach(Projection::close);
         }
     }
 

@@ -150,7 +150,8 @@ final class ProjectionWorker<E> {
     }
 
     private void proceed() {
-        if (!pending.isEmpty()) {
+        // A failed reset may have no items. While it waited for some, another node would take over, and none report it.
+        if (!pending.isEmpty() || attempted != null) {
             write();
             return;
         }
@@ -202,12 +203,16 @@ final class ProjectionWorker<E> {
         boolean first = resets;
         attempted = to;
         attemptedItems = items.size();
+        String problem = items.isEmpty()
+                ? "The target cannot be reset"
+                : (items.size() == 1 ? describe(items.get(0)) : "A batch") + " cannot be processed"
+                        + (first && spec.resets() ? ", or the reset before it has failed" : "");
         call(
                 () -> {
                     target.write(from, to, first, items);
                     return to;
                 },
-                (items.size() == 1 ? describe(items.get(0)) : "A batch") + " cannot be processed",
+                problem,
                 this::written);
     }
 
