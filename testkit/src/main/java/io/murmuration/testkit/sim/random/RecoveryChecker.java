@@ -197,6 +197,7 @@ final class RecoveryChecker {
             // A gateway learns the group's id shortly after its replica has started.
             engine.runFor(timeout);
             List<SimNode> members = awaitHealthy();
+            boolean wasRestarting = isAnyRestarting();
             List<HashCollector.Result> results = new ArrayList<>();
             comparisons.start(members.get(members.size() - 1), (Simulation.RECOVERY - 2) * timeout, results::add);
             await(() -> !results.isEmpty(), "a comparison of states is still in flight");
@@ -207,16 +208,20 @@ final class RecoveryChecker {
                     .allMatch(result.hashes()::containsKey)) {
                 return;
             }
-            if (tries >= triesMax && !waited && healthy().stream().anyMatch(node -> node.machine() == null)) {
+            if (tries >= triesMax && !waited && (wasRestarting || isAnyRestarting())) {
                 // A replica that is still restarting declines at once, so the tries have given it almost no time.
                 waited = true;
-                await(() -> healthy().stream().allMatch(node -> node.machine() != null), "a replica has not restarted");
+                await(() -> !isAnyRestarting(), "a replica has not restarted");
                 continue;
             }
             require(
                     tries < triesMax,
                     "a comparison of states ended with " + result + " although all faults have ended");
         }
+    }
+
+    private boolean isAnyRestarting() {
+        return healthy().stream().anyMatch(node -> node.machine() == null);
     }
 
     private boolean removedNodesKnow() {
