@@ -5,11 +5,13 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
@@ -22,6 +24,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.Architectures;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -50,6 +53,20 @@ final class ArchitectureTest {
         public boolean includes(Location location) {
             return !location.contains("/test-classes/") && !location.contains("io/murmuration/persistence/");
         }
+    }
+
+    /** Pekko otherwise guesses the name from the stack, and may choose one of its own, which users often silence. */
+    @ArchTest
+    static void actorsThatLogNameTheirLogger(JavaClasses classes) {
+        BiPredicate<JavaClass, String> calls = (type, method) -> type.getMethodCallsFromSelf().stream()
+                .anyMatch(call -> call.getName().equals(method));
+
+        assertThat(classes)
+                .filteredOn(type -> type.isTopLevelClass() && calls.test(type, "getLog"))
+                // It logs with the context of GroupActor.
+                .filteredOn(type -> !type.getSimpleName().equals("ReplicaActors"))
+                .isNotEmpty()
+                .allMatch(type -> calls.test(type, "setLoggerName"));
     }
 
     @ArchTest

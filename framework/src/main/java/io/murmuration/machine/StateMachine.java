@@ -191,7 +191,7 @@ public final class StateMachine<S> {
                     && (options.publishing() == null
                             || !options.publishing().type().isInstance(published.event()))) {
                 throw new IllegalArgumentException("The event " + name(typeOf(published.event()))
-                        + " is not declared; let it implement the type in .publishing(...).");
+                        + " is not declared; pass its sealed interface to .publishing(...) on the builder.");
             }
             if (action instanceof Action.Schedule timer && !folds.containsKey(typeOf(timer.command()))) {
                 throw new IllegalArgumentException(noFold(typeOf(timer.command())));

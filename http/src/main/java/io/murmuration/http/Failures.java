@@ -124,7 +124,7 @@ final class Failures {
             warn(source, failure);
             return retry(Code.UNAVAILABLE, outcome, "An index that this query needs is being built.");
         } else if (isRefusedQuery(failure, Refusals.INVALID_RANGE) && outcome != Outcome.APPLIED) {
-            return Problem.of(Code.INVALID, Refusals.INVALID_RANGE + " Check its bounds, its limit and its position.");
+            return Problem.of(Code.INVALID, Refusals.INVALID_RANGE + " " + rangeRemedy(failure));
         } else if (failure instanceof NotAppliedException.QueryFailed || (wrongRequest && outcome == Outcome.APPLIED)) {
             warn(source, failure);
             return Problem.of(Code.FAILED, outcome, "The query failed." + SEE_LOG);
@@ -143,6 +143,13 @@ final class Failures {
     private static boolean isRefusedQuery(NotAppliedException failure, String code) {
         return failure instanceof NotAppliedException.QueryFailed
                 && String.valueOf(failure.getMessage()).contains(code);
+    }
+
+    private static String rangeRemedy(NotAppliedException failure) {
+        if (isRefusedQuery(failure, Refusals.INVALID_POSITION)) {
+            return "Its position is malformed. " + Refusals.INVALID_POSITION;
+        }
+        return isRefusedQuery(failure, Refusals.LIMIT_TOO_LOW) ? "Its limit must be at least 1." : "Check its bounds.";
     }
 
     private static Problem retry(Code code, Outcome outcome, String cause) {

@@ -637,7 +637,7 @@ public final class StateMachineTestKit<S> {
         /** A sent command that is not folded is retried for ever. */
         Then<S, R> thenFolded() {
             return requireLast(
-                    "be applied or rejected by its fold",
+                    "be folded without an exception",
                     last -> last.kind() == KitOutcome.Kind.REPLIED || last.kind() == KitOutcome.Kind.REJECTED);
         }
 
@@ -734,10 +734,19 @@ public final class StateMachineTestKit<S> {
 
         private Then<S, R> requireEqual(String what, List<?> expected, List<?> actual) {
             if (!expected.equals(actual)) {
-                throw new AssertionError("After " + step + " " + what + " were expected to be " + expected
-                        + ", but were " + actual + ".");
+                throw failure(what + " were expected to be " + expected + ", but were " + actual + ".");
             }
             return this;
+        }
+
+        /** An exception of the fold is the likely cause, so the error names it. */
+        private AssertionError failure(String problem) {
+            String message = "After " + step + " " + problem;
+            return outcomes.stream()
+                    .filter(outcome -> outcome.thrown() != null)
+                    .findFirst()
+                    .map(threw -> new AssertionError(message + " " + threw.reason(), threw.thrown()))
+                    .orElseGet(() -> new AssertionError(message));
         }
 
         private Then<S, R> requireAny(String expected, Predicate<KitOutcome> holds) {
@@ -773,7 +782,7 @@ public final class StateMachineTestKit<S> {
          */
         public Then<S, R> thenState(Predicate<? super S> holds) {
             if (!holds.test(state())) {
-                throw new AssertionError("After " + step + " the state is not as expected: " + state());
+                throw failure("the state is not as expected: " + state());
             }
             return this;
         }

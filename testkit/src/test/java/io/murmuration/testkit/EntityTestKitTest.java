@@ -179,4 +179,19 @@ final class EntityTestKitTest {
 
         assertThat(kit.states()).extracting(Entities::size).containsExactly(0L, 1L);
     }
+
+    @Test
+    void aFailedCheckNamesTheExceptionOfTheFold() {
+        var threw = StateMachineTestKit.of(
+                        Stock.builder().rejectingOnException().build())
+                .given(new Add("a", 1))
+                .when(new Add("a", Integer.MAX_VALUE));
+
+        for (Runnable check :
+                List.<Runnable>of(() -> threw.thenState(items -> false), () -> threw.thenEmitted("sent"))) {
+            assertThatThrownBy(check::run)
+                    .hasMessageContaining("overflow")
+                    .hasCauseInstanceOf(ArithmeticException.class);
+        }
+    }
 }

@@ -77,6 +77,7 @@ public final class Gateway extends AbstractBehavior<GatewayMessage> implements G
             CompletableFuture<String> stopped,
             AtomicBoolean leads) {
         return FatalErrorGuard.of(Behaviors.setup(actor -> {
+            actor.setLoggerName(Gateway.class);
             ActorSystem<?> system = actor.getSystem();
             ActorRef<GatewayMessage> self = actor.getSelf();
             Crowd crowd = BusyGroups.of(system).member(() -> self.tell(new GatewayMessage.Flush()));

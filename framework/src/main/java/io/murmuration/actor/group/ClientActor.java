@@ -110,6 +110,7 @@ public final class ClientActor implements LookupDriver.Host {
             Search search,
             CompletableFuture<GatewayHandle> started) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
+            context.setLoggerName(ClientActor.class);
             ClientActor actor = new ClientActor(context, timers, group, settings, codec, routes, inbound, search);
             GroupRecorder recorder = NodeMetrics.of(context.getSystem()).newRecorder();
             started.complete(new GatewayHandle(

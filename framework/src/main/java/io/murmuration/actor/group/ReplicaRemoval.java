@@ -20,6 +20,7 @@ public final class ReplicaRemoval {
     public static Behavior<GroupMessage> create(
             String group, GroupSettings settings, Erasure.Reason reason, CompletableFuture<Void> erased) {
         return Behaviors.setup(context -> {
+            context.setLoggerName(ReplicaRemoval.class);
             context.getLog().info("[{}/{}] replica is being removed", group, settings.node());
             var unused = ReplicaEraser.spawn(context, group, settings, reason);
             return waiting(erased, false);

@@ -89,6 +89,7 @@ final class LinkActor {
             Function<String, ActorRef<? super Wire>> remoteActor,
             BiConsumer<String, String> onAddress) {
         return Behaviors.setup(context -> {
+            context.setLoggerName(LinkActor.class);
             Address own = ((ExtendedActorSystem) context.getSystem().classicSystem())
                     .provider()
                     .getDefaultAddress();

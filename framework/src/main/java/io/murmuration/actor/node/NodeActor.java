@@ -188,6 +188,7 @@ final class NodeActor {
      */
     static Behavior<Message> create(Consumer<String> failed) {
         return Behaviors.setup(context -> {
+            context.setLoggerName(NodeActor.class);
             List<GroupEndpoints> endpoints = new ArrayList<>();
             try {
                 PekkoAssumption.require("receive messages from other nodes", () -> {

@@ -119,13 +119,17 @@ public final class Lookup {
      * @return the updated result, or null if nothing has changed
      */
     public @Nullable Known heard(String from, FoundingRpc rpc, long now) {
-        silent.remove(from);
-        if (rpc instanceof FoundingRpc.Empty) {
-            empty.add(from);
-            return null;
+        if (rpc instanceof FoundingRpc.GroupExists knows) {
+            silent.remove(from);
+            empty.remove(from);
+            return heardOf(from, knows.group(), knows.members(), now);
         }
-        empty.remove(from);
-        return rpc instanceof FoundingRpc.GroupExists knows ? heardOf(from, knows.group(), knows.members(), now) : null;
+        // Nodes that bootstrap also send requests of their own, which must not count as answers.
+        if (rpc instanceof FoundingRpc.Empty) {
+            silent.remove(from);
+            empty.add(from);
+        }
+        return null;
     }
 
     private @Nullable Known heardOf(String from, UUID named, Members itsMembers, long now) {

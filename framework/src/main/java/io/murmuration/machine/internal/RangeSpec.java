@@ -49,7 +49,7 @@ public record RangeSpec<T>(Function<Boolean, PageSource> bounds, boolean descend
     @Override
     public RowRange<T> limitedTo(int rows) {
         if (rows < 1) {
-            throw Refusals.ofRange("Its limit is " + rows + "; it must be at least 1.");
+            throw Refusals.ofRange("Its limit is " + rows + "; " + Refusals.LIMIT_TOO_LOW);
         }
         return new RangeSpec<>(bounds, descends, positions.limitedTo(rows));
     }
@@ -60,7 +60,7 @@ public record RangeSpec<T>(Function<Boolean, PageSource> bounds, boolean descend
         if (position.length() > POSITION_LENGTH_MAX
                 || position.length() % 2 != 0
                 || !position.chars().allMatch(HexFormat::isHexDigit)) {
-            throw Refusals.ofRange("Pass the \"next\" of the previous page unchanged.");
+            throw Refusals.ofRange(Refusals.INVALID_POSITION);
         }
         return new RangeSpec<>(bounds, descends, positions.continuingAt(next));
     }

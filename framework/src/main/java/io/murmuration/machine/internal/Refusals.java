@@ -11,6 +11,12 @@ public final class Refusals {
     /** Begins the refusal of a range that a caller has chosen. */
     public static final String INVALID_RANGE = "The range of the page is invalid.";
 
+    /** Follows {@link #INVALID_RANGE} if the limit is the cause. */
+    public static final String LIMIT_TOO_LOW = "it must be at least 1.";
+
+    /** Follows {@link #INVALID_RANGE} if the position is the cause. */
+    public static final String INVALID_POSITION = "Pass the \"next\" of the previous page unchanged.";
+
     /** Ends the refusal of an index that is still to be built. */
     public static final String INDEX_NOT_READY = "Retry when the index is complete.";
 

@@ -140,4 +140,13 @@ class LookupTest {
 
         assertThat(lookup.obstacle()).contains("knows of no other node", "murmuration.members");
     }
+
+    @Test
+    void aProbeFromABootstrappingNodeIsNotAnAnswer() {
+        lookup.tick(List.of("n1"), now);
+        lookup.heard("n1", new Empty(new UUID(5, 6)), now);
+        lookup.heard("n1", new FoundingRpc.BootstrapProbe(), now);
+
+        assertThat(lookup.obstacle()).contains("not bootstrapped yet according to n1.");
+    }
 }

@@ -52,7 +52,10 @@ final class ShopIT {
                     .contains("\"entity\":\"ann\"")
                     .doesNotContain("OUT_OF_STOCK");
             for (String query : List.of("/orders?status=PAID&next=x", "/orders-of?customer=ann&next=x")) {
-                assertThat(send(api.resolve(query), null)).startsWith("400 ").contains("position");
+                assertThat(send(api.resolve(query), null))
+                        .startsWith("400 ")
+                        .contains("position")
+                        .doesNotContain("limit");
             }
         }
     }
