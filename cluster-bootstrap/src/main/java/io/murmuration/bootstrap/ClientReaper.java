@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.murmuration.Murmuration;
 import io.murmuration.actor.node.QuarantineStatus;
+import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorIdentity;
@@ -235,17 +236,15 @@ final class ClientReaper extends AbstractActorWithTimers {
     private void checkMembers(Murmuration murmuration) {
         Set<String> members = ConcurrentHashMap.newKeySet();
         members.addAll(config.getStringList("murmuration.members"));
-        CompletableFuture<?>[] asked = murmuration.replicas().stream()
-                .map(replica -> replica.status()
-                        .thenAccept(status -> {
-                            members.addAll(status.members());
-                            members.addAll(status.learners());
-                        })
-                        .toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new);
+        List<CompletionStage<Void>> asked = murmuration.replicas().stream()
+                .map(replica -> replica.status().thenAccept(status -> {
+                    members.addAll(status.members());
+                    members.addAll(status.learners());
+                }))
+                .toList();
         ActorRef me = getSelf();
-        var unused = CompletableFuture.allOf(asked)
-                .whenComplete((all, failure) -> me.tell(new Checked(Set.copyOf(members)), me));
+        var unused =
+                ReplicaSurvey.all(asked).whenComplete((all, failure) -> me.tell(new Checked(Set.copyOf(members)), me));
     }
 
     private void onChecked(Checked checked) {

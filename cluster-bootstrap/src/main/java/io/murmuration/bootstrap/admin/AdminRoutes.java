@@ -3,7 +3,7 @@ package io.murmuration.bootstrap.admin;
 import static io.murmuration.bootstrap.admin.Routing.get;
 import static io.murmuration.bootstrap.admin.Routing.only;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeName;
 import io.murmuration.bootstrap.management.AdminAccess;
 import io.murmuration.core.apply.feed.Projections;
 import java.time.Duration;
@@ -75,7 +75,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
         this.node = new LocalNode(system);
         this.statuses = new SharedReport(() -> node.report(node::status));
         this.explanations = new SharedReport(node::explanations);
-        this.others = OtherNodes.report(system, node);
+        this.others = new SharedReport(() -> OtherNodes.collect(system, node));
         this.feeds = new SharedReport(new Feeds(node)::list);
         this.views = ClusterViews.of(system);
         this.files = ConsoleFiles.of(system);
@@ -132,20 +132,9 @@ public final class AdminRoutes implements ManagementRouteProvider {
             case "groups/*/explain" -> get(request, () -> node.explain(node.rules(), node.replica(subject)));
             case "groups/*/view" -> get(request, () -> views.view(subject));
             case "groups/*/views" -> get(request, () -> views.views(subject));
-            case "groups/*/timers" ->
-                get(
-                        request,
-                        () -> PendingDocuments.timers(
-                                node.replica(subject), request.getUri().query()));
-            case "groups/*/effects" ->
-                get(
-                        request,
-                        () -> PendingDocuments.effects(
-                                node.replica(subject), request.getUri().query()));
-            case "services" ->
-                get(
-                        request,
-                        () -> CompletableFuture.completedStage(node.services().list(node.name())));
+            case "groups/*/timers" -> get(request, () -> PendingDocuments.timers(node.replica(subject), request));
+            case "groups/*/effects" -> get(request, () -> PendingDocuments.effects(node.replica(subject), request));
+            case "services" -> get(request, () -> node.services().list(node.name()));
             case "services/*" -> get(request, () -> placement(subject));
             case "services/*/pause" ->
                 start(request, body -> DeliveryPauses.pause(node.services().named(subject), body));
@@ -177,7 +166,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
         };
     }
 
-    private CompletionStage<ObjectNode> placement(String service) {
+    private CompletionStage<?> placement(String service) {
         return node.services().placement(node.services().named(service)).thenApply(Documents::placement);
     }
 
@@ -194,8 +183,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
         }
         body.allowing("replicas");
         Drain.cancel(node);
-        return CompletableFuture.completedStage(
-                Documents.response(200, Documents.object().put("node", node.name())));
+        return CompletableFuture.completedStage(Documents.response(200, new NodeName(node.name())));
     }
 
     private CompletionStage<HttpResponse> start(HttpRequest request, Function<RequestBody, Operations.Work> work) {
@@ -205,7 +193,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
 
     /** A key may be personal data, which no purge could remove from the log. */
     private CompletionStage<HttpResponse> readData(
-            HttpRequest request, Function<RequestBody, CompletionStage<ObjectNode>> read) {
+            HttpRequest request, Function<RequestBody, CompletionStage<?>> read) {
         return post(request, false, body -> read.apply(body).thenApply(json -> Documents.response(200, json)));
     }
 

@@ -3,6 +3,7 @@ package io.murmuration.bootstrap.admin;
 import io.murmuration.DeclinedException;
 import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.ApiError;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -72,8 +73,11 @@ final class ApiException extends RuntimeException {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
+    static String messageOf(Throwable failure) {
+        return String.valueOf(unwrap(failure).getMessage());
+    }
+
     HttpResponse response() {
-        return Documents.response(
-                status, Documents.object().put("error", getMessage()).put("code", code));
+        return Documents.response(status, new ApiError(String.valueOf(getMessage()), code));
     }
 }

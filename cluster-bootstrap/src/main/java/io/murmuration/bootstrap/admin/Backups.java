@@ -1,9 +1,9 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Backup;
 import io.murmuration.BackupInfo;
 import io.murmuration.Replica;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.BackupTaken;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -44,7 +44,7 @@ final class Backups {
     }
 
     /** Takes a backup if a slot is free, and describes it. */
-    CompletionStage<ObjectNode> take(Supplier<CompletionStage<Backup>> taker) {
+    CompletionStage<BackupTaken> take(Supplier<CompletionStage<Backup>> taker) {
         if (!slots.tryAcquire()) {
             throw ApiException.busy(HELD_MAX + " backups are in progress on this node. Retry when one has ended.");
         }
@@ -58,19 +58,14 @@ final class Backups {
                 });
     }
 
-    private ObjectNode hold(Backup backup) {
+    private BackupTaken hold(Backup backup) {
         String id = UUID.randomUUID().toString();
         unstarted.add(id);
         waiting.put(id, backup);
         system.scheduler().scheduleOnce(stallTimeout, () -> expire(id), system.dispatcher());
         BackupInfo info = backup.info();
-        return Documents.object()
-                .put("backup", id)
-                .put("group", info.group())
-                .put("groupId", String.valueOf(info.groupId()))
-                .put("index", info.index())
-                .put("taken", String.valueOf(info.taken()))
-                .put("bytes", info.bytes());
+        return new BackupTaken(
+                id, info.group(), info.groupId(), info.index(), info.taken().toString(), info.bytes());
     }
 
     /** Also covers a response that is never streamed, because its client has disconnected. */

@@ -8,6 +8,9 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.GroupClient;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.Purged;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.StoreList;
+import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.codec.ValueJson;
 import io.murmuration.data.DataAccess;
 import io.murmuration.data.EntityQuery;
@@ -42,12 +45,9 @@ record DataRoutes(LocalNode node) {
             .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
 
     /** Lists the names, and no data, so it needs no credentials. */
-    CompletionStage<ObjectNode> names() {
-        ObjectNode json = Documents.object().put("node", node.name());
-        ArrayNode stores = json.putArray("stores");
-        node.stores()
-                .forEach(each -> stores.addObject().put("name", each.group()).put("entities", hasEntities(each)));
-        return CompletableFuture.completedStage(json);
+    CompletionStage<StoreList> names() {
+        var stores = Documents.map(node.stores(), each -> new StoreList.Store(each.group(), hasEntities(each)));
+        return CompletableFuture.completedStage(new StoreList(node.name(), stores));
     }
 
     private static boolean hasEntities(GroupClient store) {
@@ -63,15 +63,10 @@ record DataRoutes(LocalNode node) {
 
     Operations.Work purge(String name, RequestBody body) {
         AtomicReference<String> latest = new AtomicReference<>("Starting.");
-        return new Operations.Work(
+        return Operations.Work.of(
                 Purge.start((DataAccess) named(name), body.allowing().timeout(), latest::set)
-                        .thenApply(result -> {
-                            ObjectNode json = Documents.object().put("name", name);
-                            result.nodes().forEach(json.putArray("nodes")::add);
-                            result.holders().forEach(json.putObject("holders")::put);
-                            return json;
-                        }),
-                () -> CompletableFuture.completedStage(String.valueOf(latest.get())));
+                        .thenApply(result -> new Purged(name, List.copyOf(result.nodes()), result.holders())),
+                () -> String.valueOf(latest.get()));
     }
 
     CompletionStage<ObjectNode> get(String name, RequestBody body) {
@@ -95,15 +90,14 @@ record DataRoutes(LocalNode node) {
         DataAccess store = entitiesOf(name);
         int limit = limitOf(body.allowing("kind", "after", "limit"));
         int share = Math.min(limit, 2 + 2 * limit / store.shards());
-        List<CompletableFuture<ObjectNode>> reads = IntStream.range(0, store.shards())
-                .mapToObj(shard -> read(store, shard, "", share, body).toCompletableFuture())
+        List<CompletionStage<ObjectNode>> reads = IntStream.range(0, store.shards())
+                .mapToObj(shard -> read(store, shard, "", share, body))
                 .toList();
-        return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
-                .thenApply(done -> Documents.object()
+        return ReplicaSurvey.all(reads)
+                .thenApply(shards -> Documents.object()
                         .put("name", name)
                         .put("kind", body.text("kind"))
-                        .setAll(merged(
-                                reads.stream().map(CompletableFuture::join).toList(), limit)));
+                        .setAll(merged(shards, limit)));
     }
 
     /** The page ends at the last key of the first shard that has more. */

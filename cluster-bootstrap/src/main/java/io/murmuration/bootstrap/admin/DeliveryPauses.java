@@ -1,7 +1,8 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.NotAppliedException;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.Paused;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.Resumed;
 import io.murmuration.sharding.ShardedService;
 import java.time.Duration;
 import java.util.UUID;
@@ -21,7 +22,7 @@ final class DeliveryPauses {
         return work(
                 service.admin()
                         .pauseDeliveries(id, lease, body.timeout())
-                        .thenApply(paused -> result(service, id).put(LEASE, lease.toMillis())),
+                        .thenApply(paused -> new Paused(service.group(), id, lease.toMillis())),
                 "Waiting for all shards to pause.");
     }
 
@@ -30,9 +31,7 @@ final class DeliveryPauses {
         return work(
                 service.admin()
                         .resumeDeliveries(id, body.timeout())
-                        .thenApply(why -> result(service, id)
-                                .put("unbroken", why.isEmpty())
-                                .put("why", why.orElse(null))),
+                        .thenApply(why -> new Resumed(service.group(), id, why.isEmpty(), why.orElse(null))),
                 "Waiting for all shards to resume.");
     }
 
@@ -44,14 +43,10 @@ final class DeliveryPauses {
         return UUID.fromString(id);
     }
 
-    private static ObjectNode result(ShardedService service, UUID id) {
-        return Documents.object().put("service", service.definition().name()).put(ID, id.toString());
-    }
-
-    private static Operations.Work work(CompletionStage<ObjectNode> result, String progress) {
-        return new Operations.Work(
+    private static Operations.Work work(CompletionStage<?> result, String progress) {
+        return Operations.Work.of(
                 result.exceptionallyCompose(failure -> CompletableFuture.failedStage(translate(failure))),
-                () -> CompletableFuture.completedStage(progress));
+                () -> progress);
     }
 
     /** The pause has ended already, or a shard has too many. */

@@ -1,25 +1,33 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Explanation;
-import io.murmuration.Finding;
-import io.murmuration.MembersView;
 import io.murmuration.StateComparison;
 import io.murmuration.Status;
 import io.murmuration.actor.TableView;
-import io.murmuration.actor.metrics.CommandTally;
 import io.murmuration.actor.metrics.GroupHistory;
+import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.status.ReplicaView;
+import io.murmuration.bootstrap.admin.json.AdminJson;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.EntityTable;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupExplanation;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Problem;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Verified;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.ViewTiming;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServicePlacement;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServicePlacement.Shard;
 import io.murmuration.bootstrap.health.HealthRules;
 import io.murmuration.sharding.Placement;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -33,92 +41,78 @@ final class Documents {
         return JsonNodeFactory.instance.objectNode();
     }
 
-    static HttpResponse response(int code, JsonNode body) {
+    static HttpResponse response(int code, Object body) {
         return HttpResponse.create()
                 .withStatus(code)
                 .addHeader(RawHeader.create("Cache-Control", "no-store"))
                 .addHeader(RawHeader.create("X-Content-Type-Options", "nosniff"))
-                .withEntity(ContentTypes.APPLICATION_JSON, body + "\n");
+                .withEntity(ContentTypes.APPLICATION_JSON, AdminJson.text(body) + "\n");
     }
 
-    static ObjectNode status(Status status, @Nullable TableView table, HealthRules rules) {
-        ObjectNode json = object().put("group", status.group())
-                .put("groupId", status.groupId())
-                .put("node", status.node())
-                .put("healthy", rules.isHealthy(status))
-                .put("why", status.problem())
-                .put("role", status.role())
-                .put("term", status.term())
-                .put("leader", status.leader())
-                .put("last", status.last())
-                .put("durable", status.durable())
-                .put("commit", status.commit())
-                .put("applied", status.applied())
-                .put("snapshot", status.snapshot())
-                .put("logBytes", status.logBytes())
-                .put("featureLevel", status.featureLevel())
-                .put("machineVersion", status.machineVersion())
-                .put("timers", status.timers())
-                .put("effects", status.effects())
-                .put("idempotencyKeys", status.idempotencyKeys())
-                .put("change", status.change());
-        json.set("members", array(status.members()));
-        json.set("outgoing", array(status.outgoing()));
-        json.set("learners", array(status.learners()));
-        new TreeMap<>(status.matched()).forEach(json.putObject("matched")::put);
-        if (table != null) {
-            json.set("entities", entities(table));
-        }
-        rules.serviceOf(status.group())
-                .ifPresent(service -> json.put("service", service)
-                        .put("moving", rules.isMoving(status.group()) && !rules.isLeftOver(status)));
-        return json;
+    static GroupStatus status(Status status, @Nullable TableView table, HealthRules rules, boolean drained) {
+        String service = rules.serviceOf(status.group()).orElse(null);
+        return new GroupStatus(
+                status.group(),
+                status.groupId(),
+                status.node(),
+                rules.isHealthy(status),
+                status.problem(),
+                status.role(),
+                status.term(),
+                status.leader(),
+                status.last(),
+                status.durable(),
+                status.commit(),
+                status.applied(),
+                status.snapshot(),
+                status.logBytes(),
+                status.featureLevel(),
+                status.machineVersion(),
+                status.timers(),
+                status.effects(),
+                status.idempotencyKeys(),
+                status.change(),
+                status.members(),
+                status.outgoing(),
+                status.learners(),
+                new TreeMap<>(status.matched()),
+                table == null ? null : entities(table),
+                service,
+                service == null ? null : rules.isMoving(status.group()) && !rules.isLeftOver(status),
+                drained);
     }
 
-    private static ObjectNode entities(TableView table) {
-        ObjectNode json = object().put("storage", table.storage())
-                .put("count", table.entities())
-                .put("bytes", table.encodedBytes());
-        table.building()
-                .forEach(index -> json.withArray("building")
-                        .addObject()
-                        .put("index", index.index())
-                        .put("done", index.done())
-                        .put("total", index.total()));
-        if (table.onDisk()) {
-            json.put("diskBytes", table.diskBytes())
-                    .put("unwrittenBytes", table.unwrittenBytes())
-                    .putObject("cache")
-                    .put("hits", table.cache().hits())
-                    .put("misses", table.cache().misses())
-                    .put("bytes", table.cache().bytes());
-        }
-        return json;
+    private static EntityTable entities(TableView table) {
+        return new EntityTable(
+                table.storage(),
+                table.entities(),
+                table.encodedBytes(),
+                table.building().isEmpty() ? null : table.building(),
+                table.onDisk() ? table.diskBytes() : null,
+                table.onDisk() ? table.unwrittenBytes() : null,
+                table.onDisk() ? table.cache() : null);
     }
 
     /** Rolling restarts wait for {@code healthy}, so a failing effect must not clear it. */
-    static ObjectNode explanation(Explanation explanation) {
-        ObjectNode json = object().put("group", explanation.group())
-                .put("node", explanation.node())
-                .put("healthy", explanation.replicatesWell());
-        return withFindings(json, explanation);
+    static GroupExplanation explanation(ReplicaView view, HealthRules rules) {
+        Status status = view.status();
+        Explanation found = rules.withoutMoves(view.explanation(), status);
+        boolean healthy = found.replicatesWell() || rules.isPlacementWithoutQuorum(status) || rules.isLeftOver(status);
+        List<Problem> findings =
+                map(found.findings(), each -> new Problem(each.kind().name(), each.node(), each.message()));
+        return new GroupExplanation(
+                found.group(), found.node(), healthy, found.summary(), findings, status.groupId(), status.role());
     }
 
-    static ObjectNode view(
-            ReplicaView view, HealthRules rules, List<GroupHistory.Event> history, CommandTally.Counts commands) {
-        ObjectNode json = withFindings(
-                        status(view.status(), view.table(), rules),
-                        rules.withoutMoves(view.explanation(), view.status()))
-                .put("quiescent", view.quiescent())
-                .put("electionTimeoutMillis", view.electionTimeout().toMillis())
-                .put("nowMillis", System.currentTimeMillis());
+    static ObjectNode view(ReplicaView view, HealthRules rules, GroupRecorder recorder, boolean drained) {
+        ObjectNode json = AdminJson.tree(status(view.status(), view.table(), rules, drained));
+        json.setAll(AdminJson.tree(explanation(view, rules)).retain("summary", "findings"));
+        json.setAll(AdminJson.tree(
+                new ViewTiming(view.quiescent(), view.electionTimeout().toMillis(), System.currentTimeMillis())));
         if (view.feed() != null) {
-            json.set("feed", Feeds.document(view.feed()));
+            json.set("feed", AdminJson.tree(Feeds.figures(null, view.feed())));
         }
-        ArrayNode terms = json.putArray("terms");
-        for (ReplicaView.TermRun run : view.terms()) {
-            terms.addObject().put("term", run.term()).put("first", run.first()).put("last", run.last());
-        }
+        json.putArray("terms").addAll(map(view.terms(), AdminJson::tree));
         ArrayNode hears = json.putArray("hears");
         for (ReplicaView.Contact contact : view.hears()) {
             Duration ago = contact.ago();
@@ -128,7 +122,7 @@ final class Documents {
                     .put("heard", contact.heard());
         }
         ArrayNode events = json.putArray("events");
-        for (GroupHistory.Event event : history) {
+        for (GroupHistory.Event event : recorder.history().events()) {
             events.addObject()
                     .put("atMillis", event.atMillis())
                     .put("kind", event.kind().name().toLowerCase(Locale.ROOT))
@@ -137,85 +131,40 @@ final class Documents {
                     .put("became", Objects.toString(event.role(), null))
                     .put("text", event.text());
         }
-        ObjectNode requests = json.putObject("requests")
-                .put("completed", commands.completed())
-                .put("failed", commands.failed());
-        commands.latencyBoundsMicros().forEach(requests.putArray("latencyBoundsMicros")::add);
-        commands.latencyCounts().forEach(requests.putArray("latencyCounts")::add);
-        return json;
+        return json.set("requests", AdminJson.tree(recorder.commands()));
     }
 
-    private static ObjectNode withFindings(ObjectNode json, Explanation explanation) {
-        json.put("summary", explanation.summary());
-        ArrayNode findings = json.putArray("findings");
-        for (Finding finding : explanation.findings()) {
-            findings.addObject()
-                    .put("kind", finding.kind().name())
-                    .put("about", finding.node())
-                    .put("sentence", finding.message());
-        }
-        return json;
+    static Verified comparison(StateComparison all) {
+        return new Verified(
+                all.group(), all.index(), all.consistent(), all.differing(), all.hashes(), all.unanswered());
     }
 
-    static ObjectNode members(String group, MembersView members) {
-        ObjectNode json = object().put("group", group);
-        json.set("voters", array(members.voters()));
-        json.set("outgoing", array(members.outgoing()));
-        json.set("learners", array(members.learners()));
-        return json;
+    static ServicePlacement placement(Placement placement) {
+        return new ServicePlacement(
+                placement.service(),
+                placement.replicationFactor(),
+                placement.balanced(),
+                placement.why(),
+                placement.replicaMoves(),
+                placement.leaderMoves(),
+                placement.placementVoters(),
+                map(placement.nodes(), Documents::node),
+                map(placement.moves(), Documents::move),
+                map(placement.shards(), each -> new Shard(each.number(), each.group(), each.leader(), each.voters())));
     }
 
-    static ObjectNode comparison(StateComparison comparison) {
-        ObjectNode json = object().put("group", comparison.group())
-                .put("index", comparison.index())
-                .put("consistent", comparison.consistent());
-        json.set("differing", array(comparison.differing()));
-        comparison.hashes().forEach(json.putObject("hashes")::put);
-        comparison.unanswered().forEach(json.putObject("unanswered")::put);
-        return json;
+    private static ServicePlacement.Node node(Placement.Node node) {
+        return new ServicePlacement.Node(
+                node.name(), node.zone(), node.state().name(), node.replicas(), node.leaders());
     }
 
-    static ObjectNode placement(Placement placement) {
-        ObjectNode json = object().put("service", placement.service())
-                .put("replicationFactor", placement.replicationFactor())
-                .put("balanced", placement.balanced())
-                .put("why", placement.why())
-                .put("replicaMoves", placement.replicaMoves())
-                .put("leaderMoves", placement.leaderMoves());
-        json.set("placementVoters", array(placement.placementVoters()));
-        ArrayNode nodes = json.putArray("nodes");
-        for (Placement.Node node : placement.nodes()) {
-            nodes.addObject()
-                    .put("name", node.name())
-                    .put("zone", node.zone())
-                    .put("state", node.state().name())
-                    .put("replicas", node.replicas())
-                    .put("leaders", node.leaders());
-        }
-        ArrayNode moves = json.putArray("moves");
-        for (Placement.Move move : placement.moves()) {
-            moves.addObject()
-                    .put("group", move.group())
-                    .put("kind", move.kind().name())
-                    .put("from", move.from())
-                    .put("to", move.to())
-                    .put("started", move.started().toString())
-                    .put("failure", move.failure());
-        }
-        ArrayNode shards = json.putArray("shards");
-        for (Placement.Shard shard : placement.shards()) {
-            shards.addObject()
-                    .put("number", shard.number())
-                    .put("group", shard.group())
-                    .put("leader", shard.leader())
-                    .set("voters", array(shard.voters()));
-        }
-        return json;
+    private static ServicePlacement.Move move(Placement.Move move) {
+        String kind = move.kind().name();
+        return new ServicePlacement.Move(
+                move.group(), kind, move.from(), move.to(), move.started().toString(), move.failure());
     }
 
-    private static ArrayNode array(List<String> names) {
-        ArrayNode array = JsonNodeFactory.instance.arrayNode();
-        names.forEach(array::add);
-        return array;
+    static <T, D> List<D> map(Collection<T> values, Function<T, D> describe) {
+        return values.stream().map(describe).toList();
     }
 }

@@ -1,10 +1,10 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Replica;
 import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Transferred;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.Drained;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.sharding.ShardedService;
 import java.time.Duration;
@@ -85,7 +85,7 @@ final class Drain {
     }
 
     /** Drains the groups that belong to no sharded service. */
-    static CompletionStage<ObjectNode> ofUnshardedGroups(ActorSystem system, LocalNode node, Deadline deadline) {
+    static CompletionStage<Drained> ofUnshardedGroups(ActorSystem system, LocalNode node, Deadline deadline) {
         node.suspension().suspendAll();
         Supplier<List<Replica<?>>> unsharded = () -> node.replicas().stream()
                 .filter(replica -> node.services().ownerOf(replica.group()).isEmpty())
@@ -100,12 +100,10 @@ final class Drain {
     }
 
     private Operations.Work work() {
-        return new Operations.Work(
-                round(true, 0),
-                () -> CompletableFuture.completedStage("Leaderships moved so far: " + moved.size() + "."));
+        return Operations.Work.of(round(true, 0), () -> "Leaderships moved so far: " + moved.size() + ".");
     }
 
-    private record Held(Replica<?> replica, Status status) {
+    private record Held(String group, Replica<?> replica, Status status) {
         /** A candidate is about to lead, and a stalled replica may be leading. */
         boolean mayLead() {
             return Set.of(ReplicaRole.LEADER, ReplicaRole.CANDIDATE, ReplicaRole.STALLED)
@@ -117,10 +115,10 @@ final class Drain {
         }
     }
 
-    private CompletionStage<ObjectNode> round(boolean first, int fruitless) {
+    private CompletionStage<Drained> round(boolean first, int fruitless) {
         return held().thenCompose(held -> {
             boolean stuck = fruitless >= FRUITLESS_ROUNDS_MAX
-                    || held.stream().allMatch(each -> each.isOnlyVoter() && failures.containsKey(groupOf(each)));
+                    || held.stream().allMatch(each -> each.isOnlyVoter() && failures.containsKey(each.group()));
             if (!first && ((stuck && earliestEnd.isOver()) || deadline.isOver())) {
                 return CompletableFuture.completedStage(result(held));
             }
@@ -134,13 +132,10 @@ final class Drain {
         });
     }
 
-    private static String groupOf(Held held) {
-        return held.replica().group();
-    }
-
     private CompletionStage<List<Held>> held() {
         return ReplicaSurvey.all(replicas.get().stream()
-                        .map(replica -> replica.status().thenApply(status -> new Held(replica, status)))
+                        .map(replica ->
+                                replica.status().thenApply(status -> new Held(replica.group(), replica, status)))
                         .toList())
                 .thenApply(all -> all.stream().filter(Held::mayLead).toList());
     }
@@ -152,29 +147,24 @@ final class Drain {
         Deadline own = deadline.atMost(node.electionTimeout().multipliedBy(TRANSFER_TIMEOUTS));
         return LeaderTransfer.away(held.replica(), held.status(), own).handle((leader, failure) -> {
             if (failure != null) {
-                failures.put(
-                        groupOf(held),
-                        String.valueOf(ApiException.unwrap(failure).getMessage()));
+                failures.put(held.group(), ApiException.messageOf(failure));
                 return false;
             }
-            failures.remove(groupOf(held));
-            moved.put(groupOf(held), leader);
+            failures.remove(held.group());
+            moved.put(held.group(), leader);
             return true;
         });
     }
 
-    private ObjectNode result(List<Held> held) {
-        ObjectNode json = Documents.object().put("node", node.name()).put("complete", held.isEmpty());
-        ArrayNode movedJson = json.putArray("moved");
-        ArrayNode remaining = json.putArray("remaining");
-        for (Held each : held) {
-            moved.remove(groupOf(each));
-            String why = Objects.requireNonNullElse(
-                    each.status().problem(), "Its leadership was not moved in time. Drain the node again.");
-            remaining.addObject().put("group", groupOf(each)).put("why", failures.getOrDefault(groupOf(each), why));
-        }
-        moved.forEach(
-                (group, leader) -> movedJson.addObject().put("group", group).put("leader", leader));
-        return json;
+    private Drained result(List<Held> held) {
+        held.forEach(each -> moved.remove(each.group()));
+        var transfers = Documents.map(moved.entrySet(), each -> new Transferred(each.getKey(), each.getValue()));
+        return new Drained(node.name(), held.isEmpty(), transfers, Documents.map(held, this::remaining), null);
+    }
+
+    private Drained.Remaining remaining(Held held) {
+        String why = Objects.requireNonNullElse(
+                held.status().problem(), "Its leadership was not moved in time. Drain the node again.");
+        return new Drained.Remaining(held.group(), failures.getOrDefault(held.group(), why));
     }
 }

@@ -1,18 +1,23 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.actor.feed.ProjectionAdmin;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.FeedError;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.FeedFigures;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.FeedList;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.FeedShard;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ProjectionChanged;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ProjectionLag;
+import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.apply.feed.Projections;
 import io.murmuration.machine.internal.FeedAccess;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The routes for the feeds of this node's groups and services, and for their projections. */
 record Feeds(LocalNode node) {
@@ -25,48 +30,34 @@ record Feeds(LocalNode node) {
                 .toList();
     }
 
-    /** A shard that does not answer gets an error in place of its figures. */
-    CompletionStage<ObjectNode> list() {
-        ObjectNode json = Documents.object().put("node", node.name());
-        ArrayNode feeds = json.putArray("feeds");
-        List<CompletableFuture<?>> reads = new ArrayList<>();
-        for (FeedAccess feed : all()) {
-            ArrayNode shards = feeds.addObject().put("name", feed.group()).putArray("shards");
-            for (int shard = 0; shard < feed.shards(); shard++) {
-                ObjectNode own = shards.addObject().put("shard", shard);
-                reads.add(new ProjectionAdmin(feed, READ_TIMEOUT)
-                        .view(shard, "")
-                        .handle((view, failure) -> failure == null
-                                ? own.<ObjectNode>setAll(document(view))
-                                : own.put("error", ApiException.unwrap(failure).getMessage()))
-                        .toCompletableFuture());
-            }
-        }
-        return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new)).thenApply(done -> json);
+    CompletionStage<FeedList> list() {
+        return ReplicaSurvey.all(Documents.map(all(), Feeds::read)).thenApply(all -> new FeedList(node.name(), all));
     }
 
-    static ObjectNode document(FeedView feed) {
-        ObjectNode json = Documents.object()
-                .put("published", feed.end())
-                .put("events", feed.end() - feed.first())
-                .put("bytes", feed.bytes())
-                .put("bytesMax", feed.bytesMax())
-                .put("capped", feed.isCapped())
-                .put("ageMillis", feed.ageMillis());
-        ArrayNode projections = json.putArray("projections");
-        for (FeedView.Lag lag : feed.projections()) {
-            ProjectionRecord projection = lag.projection();
-            projections
-                    .addObject()
-                    .put("name", projection.name())
-                    .put("node", projection.node().isEmpty() ? null : projection.node())
-                    .put("state", stateOf(lag))
-                    .put("lag", lag.events())
-                    .put("lagMillis", lag.millis())
-                    .put("retentionUsed", lag.retentionUsed())
-                    .put("failure", lag.failure().isEmpty() ? null : lag.failure());
-        }
-        return json;
+    private static CompletionStage<FeedList.Feed> read(FeedAccess feed) {
+        List<CompletionStage<FeedShard>> reads = IntStream.range(0, feed.shards())
+                .mapToObj(shard -> new ProjectionAdmin(feed, READ_TIMEOUT)
+                        .view(shard, "")
+                        .<FeedShard>thenApply(view -> figures(shard, view))
+                        .exceptionally(failure -> new FeedError(
+                                shard, ApiException.unwrap(failure).getMessage())))
+                .toList();
+        return ReplicaSurvey.all(reads).thenApply(shards -> new FeedList.Feed(feed.group(), shards));
+    }
+
+    static FeedFigures figures(@Nullable Integer shard, FeedView feed) {
+        long events = feed.end() - feed.first();
+        List<ProjectionLag> lags = Documents.map(feed.projections(), Feeds::describe);
+        return new FeedFigures(
+                shard, feed.end(), events, feed.bytes(), feed.bytesMax(), feed.isCapped(), feed.ageMillis(), lags);
+    }
+
+    private static ProjectionLag describe(FeedView.Lag lag) {
+        String node =
+                lag.projection().node().isEmpty() ? null : lag.projection().node();
+        String failure = lag.failure().isEmpty() ? null : lag.failure();
+        return new ProjectionLag(
+                lag.projection().name(), node, stateOf(lag), lag.events(), lag.millis(), lag.retentionUsed(), failure);
     }
 
     private static String stateOf(FeedView.Lag lag) {
@@ -89,12 +80,11 @@ record Feeds(LocalNode node) {
                                 + "\" with a feed. Check the name, or ask another node."));
         int shard = body.has("shard") ? body.number("shard", feed.shards() - 1) : -1;
         try {
-            return new Operations.Work(
+            return Operations.Work.of(
                     new ProjectionAdmin(feed, body.timeout())
                             .change(change, projection, shard)
-                            .thenApply(
-                                    done -> Documents.object().put("name", name).put("projection", projection)),
-                    () -> CompletableFuture.completedStage(""));
+                            .thenApply(done -> new ProjectionChanged(name, projection)),
+                    () -> "");
         } catch (IllegalArgumentException invalid) {
             throw ApiException.badRequest(String.valueOf(invalid.getMessage()));
         }

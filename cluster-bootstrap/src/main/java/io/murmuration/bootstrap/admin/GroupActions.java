@@ -1,17 +1,21 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.DeclinedException;
 import io.murmuration.Explanation;
 import io.murmuration.Finding;
 import io.murmuration.MembersView;
-import io.murmuration.Murmuration;
+import io.murmuration.Membership;
 import io.murmuration.PendingWork;
 import io.murmuration.Replica;
 import io.murmuration.Status;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.StopReason;
 import io.murmuration.actor.gateway.GatewayReplica;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupMembers;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Reseeded;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.SnapshotTaken;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Transferred;
 import io.murmuration.bootstrap.health.HealthRules;
 import java.time.Duration;
 import java.util.Collections;
@@ -29,7 +33,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out one admin request on one replica. */
-final class GroupActions {
+record GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadline deadline) {
     /** The actions, as their paths below the group. */
     static final List<String> ALL = List.of(
             "members/add",
@@ -57,18 +61,6 @@ final class GroupActions {
     /** How long a replica may take to react to a reseed, which has no acknowledgement. */
     private static final Duration RESEED_START = Duration.ofSeconds(2);
 
-    private final LocalNode node;
-    private final Backups backups;
-    private final Replica<?> replica;
-    private final Deadline deadline;
-
-    GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadline deadline) {
-        this.node = node;
-        this.backups = backups;
-        this.replica = replica;
-        this.deadline = deadline;
-    }
-
     /** Validates the body and starts one of {@link #ALL}. */
     Operations.Work start(String action, RequestBody body) {
         Optional<String> note = node.services()
@@ -79,15 +71,13 @@ final class GroupActions {
     }
 
     private Operations.Work startUnguarded(String action, RequestBody body) {
+        Membership members = replica.admin().members();
+        PendingWork pending = replica.admin().pendingWork();
         return switch (action) {
-            case "members/add" ->
-                change(body.allowing("nodes").names("nodes"), replica.admin().members()::add);
-            case "members/remove" ->
-                change(body.allowing("nodes").names("nodes"), replica.admin().members()::remove);
-            case "members/set" ->
-                change(body.allowing("nodes").names("nodes"), replica.admin().members()::set);
-            case "members/replace" ->
-                change(body.allowing("node").name("node"), replica.admin().members()::replace);
+            case "members/add" -> change(body.allowing("nodes").names("nodes"), members::add);
+            case "members/remove" -> change(body.allowing("nodes").names("nodes"), members::remove);
+            case "members/set" -> change(body.allowing("nodes").names("nodes"), members::set);
+            case "members/replace" -> change(body.allowing("node").name("node"), members::replace);
             case "transfer" -> work(transfer(body.allowing("to").optionalName("to")), "Transferring leadership.");
             case "dismiss" -> work(dismiss(body.allowing("node").name("node")), "Dismissing the finding.");
             case "erase" -> work(erase(body.allowing("force").flag("force")), "Erasing the replica.");
@@ -96,12 +86,9 @@ final class GroupActions {
                 yield work(CompletableFuture.completedStage(result()), "Recording the backup.");
             }
             case "timers/retry" -> retryTimers(body.allowing("id", "all"));
-            case "timers/discard" ->
-                intervene(timerId(body.allowing("id")), replica.admin().pendingWork()::discardTimer);
-            case "effects/retry" ->
-                intervene(effectId(body.allowing("id")), replica.admin().pendingWork()::retryEffect);
-            case "effects/discard" ->
-                intervene(effectId(body.allowing("id")), replica.admin().pendingWork()::discardEffect);
+            case "timers/discard" -> intervene(timerId(body.allowing("id")), pending::discardTimer);
+            case "effects/retry" -> intervene(effectId(body.allowing("id")), pending::retryEffect);
+            case "effects/discard" -> intervene(effectId(body.allowing("id")), pending::discardEffect);
             default -> {
                 body.allowing();
                 yield startWithoutFields(action);
@@ -140,19 +127,19 @@ final class GroupActions {
                 });
     }
 
-    private Operations.Work work(CompletionStage<ObjectNode> result, String activity) {
+    private Operations.Work work(CompletionStage<?> result, String activity) {
         return work(result, () -> activity);
     }
 
     /** The progress is the replica's problem, if it has one. */
-    private Operations.Work work(CompletionStage<ObjectNode> result, Supplier<String> activity) {
+    private Operations.Work work(CompletionStage<?> result, Supplier<String> activity) {
         return new Operations.Work(
                 result,
                 () -> replica.status().thenApply(status -> Objects.requireNonNullElseGet(status.problem(), activity)));
     }
 
-    private ObjectNode result() {
-        return Documents.object().put("group", replica.group()).put("node", node.name());
+    private Completed result() {
+        return new Completed(replica.group(), node.name());
     }
 
     /** Sends no request while this voter knows no leader, so that the outcome is definite and comes early. */
@@ -183,7 +170,8 @@ final class GroupActions {
     private <T> Operations.Work change(T nodes, BiFunction<T, Duration, CompletionStage<MembersView>> request) {
         return new Operations.Work(
                 withLeader(status -> request.apply(nodes, deadline.remaining()))
-                        .thenApply(members -> Documents.members(replica.group(), members)),
+                        .thenApply(
+                                now -> new GroupMembers(replica.group(), now.voters(), now.outgoing(), now.learners())),
                 () -> replica.status().thenApply(GroupActions::changeProgress));
     }
 
@@ -228,7 +216,7 @@ final class GroupActions {
                 "Waiting for the change to be committed.");
     }
 
-    private CompletionStage<ObjectNode> transfer(Optional<String> to) {
+    private CompletionStage<Transferred> transfer(Optional<String> to) {
         return withLeader(status -> {
                     if (to.isPresent()) {
                         return replica.admin()
@@ -240,15 +228,14 @@ final class GroupActions {
                     }
                     return LeaderTransfer.away(replica, status, deadline);
                 })
-                .thenApply(leader ->
-                        Documents.object().put("group", replica.group()).put("leader", leader));
+                .thenApply(leader -> new Transferred(replica.group(), leader));
     }
 
     /** A snapshot that cannot be written is a failure of the node, not a refusal of the request. */
-    private CompletionStage<ObjectNode> snapshot() {
+    private CompletionStage<SnapshotTaken> snapshot() {
         return replica.admin().snapshot(deadline.remaining()).handle((index, failure) -> {
             if (failure == null) {
-                return result().put("index", index);
+                return new SnapshotTaken(replica.group(), node.name(), index);
             }
             throw ApiException.unwrap(failure) instanceof DeclinedException failed
                     ? ApiException.failed(String.valueOf(failed.getMessage()))
@@ -256,7 +243,7 @@ final class GroupActions {
         });
     }
 
-    private CompletionStage<ObjectNode> reseed() {
+    private CompletionStage<Reseeded> reseed() {
         return ((GatewayReplica<?>) replica)
                 .fromStatus(Function.identity())
                 .thenCompose(before -> {
@@ -272,7 +259,7 @@ final class GroupActions {
                     if (!HealthRules.participates(status)) {
                         throw ApiException.outcomeUnknown("The replica is not healthy yet. " + status.problem());
                     }
-                    return result().put("applied", status.applied());
+                    return new Reseeded(replica.group(), node.name(), status.applied());
                 });
     }
 
@@ -289,7 +276,7 @@ final class GroupActions {
         }
     }
 
-    private CompletionStage<ObjectNode> dismiss(String other) {
+    private CompletionStage<Completed> dismiss(String other) {
         Predicate<Explanation> reports = explanation -> explanation.findings().stream()
                 .anyMatch(finding -> finding.kind() == Finding.Kind.OTHER_GROUP && other.equals(finding.node()));
         return replica.explain()
@@ -309,18 +296,14 @@ final class GroupActions {
                 });
     }
 
-    private CompletionStage<ObjectNode> erase(boolean force) {
-        Murmuration murmuration = node.murmuration();
-        return (force
-                        ? murmuration.host().removeReplica(replica.group(), true)
-                        : murmuration.host().removeReplica(replica.group(), false))
-                .handle((done, failure) -> {
-                    if (failure == null) {
-                        return result();
-                    }
-                    throw ApiException.unwrap(failure) instanceof IllegalStateException refused
-                            ? ApiException.declined(String.valueOf(refused.getMessage()))
-                            : ApiException.of(failure);
-                });
+    private CompletionStage<Completed> erase(boolean force) {
+        return node.murmuration().host().removeReplica(replica.group(), force).handle((done, failure) -> {
+            if (failure == null) {
+                return result();
+            }
+            throw ApiException.unwrap(failure) instanceof IllegalStateException refused
+                    ? ApiException.declined(String.valueOf(refused.getMessage()))
+                    : ApiException.of(failure);
+        });
     }
 }

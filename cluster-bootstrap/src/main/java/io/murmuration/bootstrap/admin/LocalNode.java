@@ -1,15 +1,18 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.GroupClient;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.actor.gateway.GatewayReplica;
-import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.node.QuarantineStatus;
 import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.replica.PrioritySuspension;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupExplanation;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Problem;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.ReplicaHealth;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeHealth;
 import io.murmuration.bootstrap.health.HealthRules;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.bootstrap.tls.NodeTls;
@@ -22,7 +25,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -112,30 +114,23 @@ final class LocalNode {
                         + ". Check the name, or ask a member of that group.");
     }
 
-    CompletionStage<ObjectNode> status(HealthRules rules, Replica<?> replica) {
+    CompletionStage<GroupStatus> status(HealthRules rules, Replica<?> replica) {
         return ((GatewayReplica<?>) replica)
-                .fromStatus(replies -> Documents.status(replies.status(), replies.table(), rules)
-                        .put("drained", suspension().covers(replica.group())));
+                .fromStatus(replies -> Documents.status(replies.status(), replies.table(), rules, isDrained(replica)));
     }
 
-    CompletionStage<ObjectNode> explain(HealthRules rules, Replica<?> replica) {
+    private boolean isDrained(Replica<?> replica) {
+        return suspension().covers(replica.group());
+    }
+
+    CompletionStage<GroupExplanation> explain(HealthRules rules, Replica<?> replica) {
         // A view has the status and the findings of the same moment.
-        return ((GatewayReplica<?>) replica).view().thenApply(view -> {
-            ObjectNode json = Documents.explanation(rules.withoutMoves(view.explanation(), view.status()))
-                    .put("groupId", view.status().groupId())
-                    .put("role", view.status().role());
-            boolean excused = rules.isPlacementWithoutQuorum(view.status()) || rules.isLeftOver(view.status());
-            return excused ? json.put("healthy", true) : json;
-        });
+        return ((GatewayReplica<?>) replica).view().thenApply(view -> Documents.explanation(view, rules));
     }
 
     CompletionStage<ObjectNode> view(String group) {
         GatewayReplica<?> replica = viewed(group);
-        GroupRecorder recorder = replica.recorder();
-        return replica.view()
-                .thenApply(
-                        view -> Documents.view(view, rules(), recorder.history().events(), recorder.commands())
-                                .put("drained", suspension().covers(group)));
+        return replica.view().thenApply(view -> Documents.view(view, rules(), replica.recorder(), isDrained(replica)));
     }
 
     /** The members that the replica knew last. Unlike a status, this does not wait for a stalled replica. */
@@ -144,46 +139,38 @@ final class LocalNode {
     }
 
     /** Asks all replicas at once, so that the report takes two seconds at most, however many of them are stalled. */
-    CompletionStage<ObjectNode> report(BiFunction<HealthRules, Replica<?>, CompletionStage<ObjectNode>> ask) {
+    <G extends ReplicaHealth> CompletionStage<NodeHealth<G>> report(
+            BiFunction<HealthRules, Replica<?>, CompletionStage<G>> ask) {
         HealthRules rules = rules();
         String why = problem(rules);
-        Predicate<ObjectNode> healthy = group -> group.path("healthy").asBoolean();
-        return new ReplicaSurvey<>(Adapter.toTyped(system), ask, healthy).run().thenApply(groups -> {
-            ObjectNode json = Documents.object()
-                    .put("node", name())
-                    .put("healthy", why == null && groups.stream().allMatch(healthy))
-                    .put("why", why);
-            rules.services().forEach(json.putArray("services")::add);
-            json.putArray("groups").addAll(groups);
-            return json;
-        });
+        return new ReplicaSurvey<>(Adapter.toTyped(system), ask, G::healthy)
+                .run()
+                .thenApply(groups -> {
+                    boolean healthy = why == null && groups.stream().allMatch(G::healthy);
+                    return new NodeHealth<>(
+                            name(), healthy, why, List.copyOf(rules.services()), groups, null, null, null);
+                });
     }
 
     /** The explanations of all replicas, and the findings about the node itself. */
-    CompletionStage<ObjectNode> explanations() {
+    CompletionStage<NodeHealth<GroupExplanation>> explanations() {
         // A scan that ends in between may find something that the explanations lack.
         Set<String> scanning = new TreeSet<>(NodeTables.scanning(Adapter.toTyped(system)));
-        return report(this::explain).thenApply(report -> {
+        return report(this::explain).thenApply(all -> {
             scanning.addAll(NodeTables.scanning(Adapter.toTyped(system)));
-            scanning.forEach(report.putArray("scanning")::add);
-            return withCertificateFindings(report);
+            NodeTls tls = TlsSettings.from(system.settings().config()).isEmpty() ? null : NodeTls.get(system);
+            List<Problem> own = tls == null ? List.of() : Documents.map(tls.warnings(), LocalNode::finding);
+            // Rolling restarts wait for healthy, and a node with an expired chain would not come back.
+            boolean expired = tls != null && tls.hasExpiredChain();
+            boolean healthy = all.healthy() && !expired;
+            return new NodeHealth<>(
+                    name(), healthy, all.why(), all.services(), all.groups(), scanning, own, expired ? true : null);
         });
     }
 
-    /** Rolling restarts wait for {@code healthy}, and a node with an expired chain would not come back. */
-    private ObjectNode withCertificateFindings(ObjectNode report) {
-        ArrayNode findings = report.putArray("findings");
-        if (TlsSettings.from(system.settings().config()).isEmpty()) {
-            return report;
-        }
-        NodeTls tls = NodeTls.get(system);
-        for (NodeTls.Warning warning : tls.warnings()) {
-            findings.addObject()
-                    .put("kind", warning.expired() ? "CERTIFICATE_EXPIRED" : "CERTIFICATE_EXPIRING")
-                    .putNull("about")
-                    .put("sentence", warning.sentence());
-        }
-        return tls.hasExpiredChain() ? report.put("healthy", false).put("chainExpired", true) : report;
+    private static Problem finding(NodeTls.Warning warning) {
+        return new Problem(
+                warning.expired() ? "CERTIFICATE_EXPIRED" : "CERTIFICATE_EXPIRING", null, warning.sentence());
     }
 
     /** Why {@code /ready} fails although no replica reports a problem, or null. */

@@ -1,6 +1,7 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.AdminJson;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.RequestState;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -27,14 +28,18 @@ final class Operations {
     private final Map<String, Work> operations = new LinkedHashMap<>();
 
     /** An admin request that has been started, and a way to learn what it is waiting for. */
-    record Work(CompletionStage<ObjectNode> result, Supplier<CompletionStage<String>> progress) {
+    record Work(CompletionStage<?> result, Supplier<CompletionStage<String>> progress) {
+        static Work of(CompletionStage<?> result, Supplier<String> progress) {
+            return new Work(result, () -> CompletableFuture.completedStage(progress.get()));
+        }
+
         boolean isDone() {
             return result.toCompletableFuture().isDone();
         }
 
         /** Adds something that the operator should know to the result. */
         Work withNote(String note) {
-            return new Work(result.thenApply(json -> json.put("note", note)), progress);
+            return new Work(result.thenApply(done -> AdminJson.tree(done).put("note", note)), progress);
         }
     }
 
@@ -70,10 +75,7 @@ final class Operations {
         });
         return waited.thenCompose(done -> done
                 ? work.result().thenApply(result -> Documents.response(200, result))
-                : work.progress()
-                        .get()
-                        .thenApply(progress -> Documents.response(
-                                202, Documents.object().put("operation", id).put("progress", progress))));
+                : work.progress().get().thenApply(text -> Documents.response(202, new RequestState(id, text, null))));
     }
 
     private synchronized Work find(String id) {

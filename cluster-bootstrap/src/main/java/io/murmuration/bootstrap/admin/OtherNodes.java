@@ -1,19 +1,14 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.actor.metrics.NodeMetrics;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeList;
+import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.sharding.Placement;
-import io.murmuration.sharding.ShardedService;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 
@@ -21,30 +16,26 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 final class OtherNodes {
     private OtherNodes() {}
 
-    static SharedReport report(ActorSystem system, LocalNode local) {
-        return new SharedReport(() -> collect(system, local));
-    }
-
-    private static CompletionStage<ObjectNode> collect(ActorSystem system, LocalNode local) {
-        Set<String> names = ConcurrentHashMap.newKeySet();
+    static CompletionStage<NodeList> collect(ActorSystem system, LocalNode local) {
+        Set<String> names = new ConcurrentSkipListSet<>(
+                NodeMetrics.of(Adapter.toTyped(system)).members());
         List<String> problems = new CopyOnWriteArrayList<>();
-        names.addAll(NodeMetrics.of(Adapter.toTyped(system)).members());
-        CompletableFuture<Void> placements = CompletableFuture.completedFuture(null);
-        for (ShardedService service : local.services().all()) {
-            CompletionStage<Boolean> read = local.services()
-                    .placement(service)
-                    .thenApply(placement -> names.addAll(hosts(placement)))
-                    .exceptionally(failure -> problems.add(
-                            String.valueOf(ApiException.unwrap(failure).getMessage())));
-            placements = CompletableFuture.allOf(placements, read.toCompletableFuture());
-        }
-        return placements.thenCompose(done -> {
-            names.remove(local.name());
-            ObjectNode json = Documents.object()
-                    .put("node", local.name())
-                    .put("why", problems.isEmpty() ? null : String.join(" ", problems));
-            return addUrls(json, names, ClusterViews.of(system));
-        });
+        List<CompletionStage<Boolean>> placements = local.services().all().stream()
+                .map(service -> local.services()
+                        .placement(service)
+                        .thenApply(placement -> names.addAll(hosts(placement)))
+                        .exceptionally(failure -> problems.add(ApiException.messageOf(failure))))
+                .toList();
+        ClusterViews views = ClusterViews.of(system);
+        return ReplicaSurvey.all(placements)
+                .thenCompose(read -> {
+                    names.remove(local.name());
+                    return ReplicaSurvey.<Void>all(Documents.map(names, views::refreshUrlOf));
+                })
+                .thenApply(refreshed -> new NodeList(
+                        local.name(),
+                        problems.isEmpty() ? null : String.join(" ", problems),
+                        Documents.map(names, name -> new NodeList.Other(name, views.urlOf(name)))));
     }
 
     /** Leaves out the nodes that the service has emptied, because they may be gone for good. */
@@ -55,19 +46,5 @@ final class OtherNodes {
                         || placement.placementVoters().contains(node.name()))
                 .map(Placement.Node::name)
                 .toList();
-    }
-
-    private static CompletionStage<ObjectNode> addUrls(ObjectNode json, Set<String> names, ClusterViews views) {
-        Map<String, CompletableFuture<Void>> greetings =
-                new TreeMap<>(names.stream().collect(Collectors.toMap(name -> name, views::refreshUrlOf)));
-        return CompletableFuture.allOf(greetings.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> {
-                    ArrayNode others = json.putArray("others");
-                    greetings
-                            .keySet()
-                            .forEach(
-                                    name -> others.addObject().put("node", name).put("url", views.urlOf(name)));
-                    return json;
-                });
     }
 }

@@ -1,13 +1,16 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.PendingWork;
 import io.murmuration.PendingWork.Page;
 import io.murmuration.Replica;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.EffectItem;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.PendingPage;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.TimerItem;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.Query;
 import org.jspecify.annotations.Nullable;
 
@@ -17,58 +20,47 @@ final class PendingDocuments {
 
     private PendingDocuments() {}
 
-    static CompletionStage<ObjectNode> timers(Replica<?> replica, Query query) {
-        return page(
-                replica,
-                query,
-                replica.admin().pendingWork()::timers,
-                (json, timer) -> json.put("id", TimerIds.encode(timer.id()))
-                        .put("key", timer.key())
-                        .put("type", timer.type())
-                        .put("dueInMillis", timer.dueIn().toMillis())
-                        .put("state", timer.state().name())
-                        .put("waitsFor", timer.waitsFor())
-                        .put("error", timer.error()));
+    static CompletionStage<PendingPage<TimerItem>> timers(Replica<?> replica, HttpRequest request) {
+        return page(replica, request, replica.admin().pendingWork()::timers, timer -> {
+            String id = TimerIds.encode(timer.id());
+            long due = timer.dueIn().toMillis();
+            return new TimerItem(
+                    id, timer.key(), timer.type(), due, timer.state().name(), timer.waitsFor(), timer.error());
+        });
     }
 
-    static CompletionStage<ObjectNode> effects(Replica<?> replica, Query query) {
-        return page(
-                replica,
-                query,
-                replica.admin().pendingWork()::effects,
-                (json, effect) -> json.put("id", effect.id().toString())
-                        .put("key", effect.key())
-                        .put("type", effect.type())
-                        .put("index", effect.index())
-                        .put("ageMillis", effect.age().toMillis())
-                        .put("ahead", effect.ahead())
-                        .put("attempts", effect.attempts())
-                        .put("error", effect.error()));
+    static CompletionStage<PendingPage<EffectItem>> effects(Replica<?> replica, HttpRequest request) {
+        return page(replica, request, replica.admin().pendingWork()::effects, each -> {
+            String id = each.id().toString();
+            long age = each.age().toMillis();
+            return new EffectItem(
+                    id, each.key(), each.type(), each.index(), age, each.ahead(), each.attempts(), each.error());
+        });
     }
 
-    private static <T> CompletionStage<ObjectNode> page(
+    private static <T, D> CompletionStage<PendingPage<D>> page(
             Replica<?> replica,
-            Query query,
+            HttpRequest request,
             BiFunction<@Nullable String, Integer, CompletionStage<Page<T>>> list,
-            BiConsumer<ObjectNode, T> describe) {
+            Function<T, D> describe) {
+        Query query = request.getUri().query();
         CompletionStage<Page<T>> listed;
         try {
             listed = list.apply(query.get("after").orElse(null), limit(query));
         } catch (IllegalArgumentException invalid) {
             throw ApiException.badRequest(String.valueOf(invalid.getMessage()));
         }
-        return listed.thenCombine(replica.status(), (page, status) -> {
-            ObjectNode json = Documents.object()
-                    .put("group", status.group())
-                    .put("node", status.node())
-                    .put("leader", status.leader())
-                    .put("why", status.problem())
-                    .put("index", page.index())
-                    .put("total", page.total())
-                    .put("next", page.next());
-            ArrayNode items = json.putArray("items");
-            page.items().forEach(item -> describe.accept(items.addObject(), item));
-            return json;
+        return listed.thenCombine(replica.status(), (page, own) -> {
+            List<D> items = Documents.map(page.items(), describe);
+            return new PendingPage<>(
+                    own.group(),
+                    own.node(),
+                    own.leader(),
+                    own.problem(),
+                    page.index(),
+                    page.total(),
+                    page.next(),
+                    items);
         });
     }
 

@@ -1,8 +1,8 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.DeclinedException;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.Drained;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeName;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.Placement.NodeState;
@@ -42,6 +42,10 @@ final class ReplicaDrain {
         boolean hasEnded() {
             return empty || state == NodeState.UP;
         }
+
+        Drained.Service result() {
+            return new Drained.Service(service.group(), state.name(), replicas, empty ? null : why);
+        }
     }
 
     /** For the node that the body names, or else this one. */
@@ -63,19 +67,18 @@ final class ReplicaDrain {
     }
 
     Operations.Work start() {
-        CompletionStage<ObjectNode> result = shares().thenCompose(shares -> record(shares, 0)
+        CompletionStage<Drained> result = shares().thenCompose(shares -> record(shares, 0)
                 .thenCompose(recorded -> moveLeaderships())
-                .thenCompose(json -> awaitEnd(shares).thenApply(last -> result(json, last))));
-        return new Operations.Work(result, () -> CompletableFuture.completedStage(progress));
+                .thenCompose(leaderships -> awaitEnd(shares).thenApply(last -> result(leaderships, last))));
+        return Operations.Work.of(result, () -> progress);
     }
 
     Operations.Work cancel() {
         if (isLocal()) {
             Drain.cancel(local);
         }
-        CompletionStage<ObjectNode> result = shares().thenCompose(this::cancelAll)
-                .thenApply(cancelled -> Documents.object().put("node", node));
-        return new Operations.Work(result, () -> CompletableFuture.completedStage(progress));
+        return Operations.Work.of(
+                shares().thenCompose(this::cancelAll).thenApply(done -> new NodeName(node)), () -> progress);
     }
 
     private boolean isLocal() {
@@ -101,21 +104,19 @@ final class ReplicaDrain {
     }
 
     private CompletionStage<Share> read(ShardedService service) {
-        return local.services()
-                .placement(service)
-                .thenApply(placement -> placement.nodes().stream()
-                        .filter(entry -> entry.name().equals(node))
-                        .findFirst()
-                        .map(entry -> new Share(
-                                service,
-                                true,
-                                entry.state(),
-                                entry.replicas(),
-                                isEmpty(entry, placement),
-                                entry.state() == NodeState.UP
-                                        ? "The drain was cancelled."
-                                        : Objects.requireNonNullElse(placement.why(), "They are being moved.")))
-                        .orElse(new Share(service, false, NodeState.DRAINED, 0, true, "")));
+        return local.services().placement(service).thenApply(placement -> share(service, placement));
+    }
+
+    private Share share(ShardedService service, Placement placement) {
+        for (Placement.Node entry : placement.nodes()) {
+            if (entry.name().equals(node)) {
+                String why = entry.state() == NodeState.UP
+                        ? "The drain was cancelled."
+                        : Objects.requireNonNullElse(placement.why(), "They are being moved.");
+                return new Share(service, true, entry.state(), entry.replicas(), isEmpty(entry, placement), why);
+            }
+        }
+        return new Share(service, false, NodeState.DRAINED, 0, true, "");
     }
 
     /** A node that is down cannot erase its data, so the drain does not wait for that. */
@@ -161,12 +162,9 @@ final class ReplicaDrain {
                 .toList());
     }
 
-    private CompletionStage<ObjectNode> moveLeaderships() {
+    private CompletionStage<Drained> moveLeaderships() {
         if (!isLocal()) {
-            ObjectNode json = Documents.object().put("node", node).put("complete", true);
-            json.putArray("moved");
-            json.putArray("remaining");
-            return CompletableFuture.completedStage(json);
+            return CompletableFuture.completedStage(new Drained(node, true, List.of(), List.of(), null));
         }
         progress = "Moving the leaderships of unsharded groups.";
         return Drain.ofUnshardedGroups(system, local, deadline);
@@ -191,28 +189,19 @@ final class ReplicaDrain {
                         NodeState.DRAINING,
                         first.replicas(),
                         false,
-                        String.valueOf(ApiException.unwrap(failure).getMessage())));
+                        ApiException.messageOf(failure)));
     }
 
     private String describe(Share share) {
-        return Services.nameOf(share.service()) + ": "
+        return share.service().group() + ": "
                 + (share.empty()
                         ? "drained."
                         : "replicas left on " + node + ": " + share.replicas() + ". " + share.why());
     }
 
-    private static ObjectNode result(ObjectNode json, List<Share> shares) {
-        ArrayNode services = json.putArray("services");
-        for (Share share : shares) {
-            services.addObject()
-                    .put("service", Services.nameOf(share.service()))
-                    .put("state", share.state().name())
-                    .put("replicas", share.replicas())
-                    .put("why", share.empty() ? null : share.why());
-            if (!share.empty()) {
-                json.put("complete", false);
-            }
-        }
-        return json;
+    private Drained result(Drained leaderships, List<Share> shares) {
+        boolean complete = leaderships.complete() && shares.stream().allMatch(Share::empty);
+        return new Drained(
+                node, complete, leaderships.moved(), leaderships.remaining(), Documents.map(shares, Share::result));
     }
 }

@@ -1,6 +1,5 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -57,7 +56,7 @@ final class Routing {
                 .exceptionally(failure -> ApiException.of(failure).response()));
     }
 
-    static CompletionStage<HttpResponse> get(HttpRequest request, Supplier<CompletionStage<ObjectNode>> read) {
+    static CompletionStage<HttpResponse> get(HttpRequest request, Supplier<CompletionStage<?>> read) {
         return only(HttpMethods.GET, request, () -> read.get().thenApply(json -> Documents.response(200, json)));
     }
 

@@ -1,7 +1,7 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.LocalService;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServiceList;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedGroup;
@@ -39,20 +39,14 @@ final class Services {
     ShardedService named(String name) {
         Collection<ShardedService> all = all();
         return all.stream()
-                .filter(service -> nameOf(service).equals(name))
+                .filter(service -> service.group().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new ApiException(
                         404,
                         "unknown_service",
                         "This node runs no sharded service named \"" + name + "\"; it has "
-                                + (all.isEmpty()
-                                        ? "none"
-                                        : all.stream().map(Services::nameOf).toList())
+                                + (all.isEmpty() ? "none" : Documents.map(all, ShardedService::group))
                                 + ". Check the name, or ask another node."));
-    }
-
-    static String nameOf(ShardedService service) {
-        return service.definition().name();
     }
 
     /** The service that a group belongs to, whether or not this node has a replica of it. */
@@ -74,7 +68,7 @@ final class Services {
 
     /** Fails with {@code placement_unavailable}. */
     CompletionStage<Placement> placement(ShardedService service) {
-        String name = nameOf(service);
+        String name = service.group();
         CompletableFuture<Placement> fresh = new CompletableFuture<>();
         CompletableFuture<Placement> shared = reads.putIfAbsent(name, fresh);
         if (shared != null) {
@@ -101,7 +95,7 @@ final class Services {
                         + " Run \"murmuration explain\" on the voters of group "
                         + service.definition().placementGroup() + ".";
         return new ApiException(
-                503, "placement_unavailable", "The placement of " + nameOf(service) + " cannot be read. " + why);
+                503, "placement_unavailable", "The placement of " + service.group() + " cannot be read. " + why);
     }
 
     /** The voters of one of a service's groups. */
@@ -115,20 +109,19 @@ final class Services {
     }
 
     /** This node's part in each service. */
-    ObjectNode list(String node) {
-        ObjectNode json = Documents.object().put("node", node);
-        ArrayNode services = json.putArray("services");
-        for (ShardedService service : all()) {
-            LocalShards local = service.admin().local();
-            ObjectNode each = services.addObject()
-                    .put("service", nameOf(service))
-                    .put("shards", service.definition().shards())
-                    .put("replicationFactor", service.definition().replicationFactor())
-                    .put("host", local.host())
-                    .put("problem", local.problem());
-            local.groups().stream().sorted().forEach(each.putArray("groups")::add);
-            local.moving().stream().sorted().forEach(each.putArray("moving")::add);
-        }
-        return json;
+    CompletionStage<ServiceList> list(String node) {
+        return CompletableFuture.completedStage(new ServiceList(node, Documents.map(all(), Services::describe)));
+    }
+
+    private static LocalService describe(ShardedService service) {
+        LocalShards local = service.admin().local();
+        return new LocalService(
+                service.group(),
+                service.definition().shards(),
+                service.definition().replicationFactor(),
+                local.host(),
+                local.problem(),
+                local.groups().stream().sorted().toList(),
+                local.moving().stream().sorted().toList());
     }
 }

@@ -1,6 +1,5 @@
 package io.murmuration.bootstrap.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -11,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * of their status requests in its mailboxes. Thread-safe.
  */
 final class SharedReport {
-    private final Supplier<CompletionStage<ObjectNode>> source;
-    private @Nullable CompletableFuture<ObjectNode> running;
+    private final Supplier<CompletionStage<?>> source;
+    private @Nullable CompletableFuture<?> running;
 
-    SharedReport(Supplier<CompletionStage<ObjectNode>> source) {
+    SharedReport(Supplier<CompletionStage<?>> source) {
         this.source = source;
     }
 
     /** Callers must not modify the report. */
-    synchronized CompletionStage<ObjectNode> get() {
-        CompletableFuture<ObjectNode> report = running;
+    synchronized CompletionStage<?> get() {
+        CompletableFuture<?> report = running;
         if (report == null || report.isDone()) {
             report = source.get().toCompletableFuture();
             running = report;

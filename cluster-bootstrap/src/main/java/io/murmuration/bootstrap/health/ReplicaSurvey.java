@@ -17,27 +17,16 @@ import org.apache.pekko.pattern.Patterns;
  * Asks all replicas on this node at once. A node with a sharded service asks the unhealthy ones a second time: a move
  * may have begun or ended during the first, and a leadership transfer leaves followers without a leader for a moment.
  */
-public final class ReplicaSurvey<T> {
+public record ReplicaSurvey<T>(
+        ActorSystem<?> system, BiFunction<HealthRules, Replica<?>, CompletionStage<T>> ask, Predicate<T> healthy) {
     private static final Duration SECOND_LOOK_AFTER = Duration.ofMillis(250);
 
     /** A slower first look has met a stalled replica, and a second one would exceed the health check's timeout. */
     private static final Duration FIRST_LOOK_MAX = Duration.ofSeconds(1);
 
-    private final ActorSystem<?> system;
-    private final BiFunction<HealthRules, Replica<?>, CompletionStage<T>> ask;
-    private final Predicate<T> healthy;
-
     private record Answer<T>(Replica<?> replica, T value) {}
 
-    /** Creates a survey, which may be run many times. */
-    public ReplicaSurvey(
-            ActorSystem<?> system, BiFunction<HealthRules, Replica<?>, CompletionStage<T>> ask, Predicate<T> healthy) {
-        this.system = system;
-        this.ask = ask;
-        this.healthy = healthy;
-    }
-
-    /** Returns the answers, sorted by group, within about two seconds. */
+    /** Returns the answers, sorted by group, within about two seconds. May be called many times. */
     public CompletionStage<List<T>> run() {
         long began = System.nanoTime();
         List<Replica<?>> replicas = Murmuration.get(system).replicas().stream()

@@ -38,8 +38,7 @@ final class AdminBoundsTest {
         return backups.take(() -> CompletableFuture.completedStage(new Endless()))
                 .toCompletableFuture()
                 .join()
-                .path("backup")
-                .asText();
+                .backup();
     }
 
     @Test
