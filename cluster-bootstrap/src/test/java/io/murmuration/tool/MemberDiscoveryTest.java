@@ -113,7 +113,9 @@ final class MemberDiscoveryTest {
         if (exchange.getRequestHeaders().containsKey("Authorization")) {
             gotToken.add(route.substring(0, route.indexOf('/')));
         }
-        byte[] body = routes.getOrDefault(route, UNKNOWN).replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        String json = routes.getOrDefault(route, UNKNOWN).replace('\'', '"');
+        byte[] body = (routes.containsKey(route) ? AdminResponses.complete(route.split("/", 2)[1], json) : json)
+                .getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(routes.containsKey(route) ? 200 : 404, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how the commands handle bad arguments, and servers that misbehave. */
 final class RemoteCommandTest {
     private static final String GROUPS = """
-            {"node": "n1", "healthy": true, "groups": [{"group": "g", "node": "n1", "healthy": true}]}""";
+            {"node": "n1", "healthy": true,
+             "groups": [{"group": "g", "node": "n1", "leader": "n1", "healthy": true}]}""";
 
     @TempDir
     private Path directory;
@@ -44,7 +46,8 @@ final class RemoteCommandTest {
     }
 
     private void serve(String path, int status, String body) {
-        serve(path, status, body, body.getBytes(StandardCharsets.UTF_8).length);
+        String whole = status == 200 ? AdminResponses.complete(path, body) : body;
+        serve(path, status, whole, whole.getBytes(StandardCharsets.UTF_8).length);
     }
 
     private void serve(String path, int status, String body, int announcedBytes) {
@@ -155,13 +158,55 @@ final class RemoteCommandTest {
         server.createContext("/murmuration/drain", exchange -> {
             body.complete(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
             exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().write("{\"complete\": true}".getBytes(StandardCharsets.UTF_8));
+            String result = AdminResponses.complete("drain", "{\"complete\": true}");
+            exchange.getResponseBody().write(result.getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
 
         CommandRun.of("drain", "--url", url).exits(0);
 
         assertThat(body).isCompletedWithValue("{\"timeoutMillis\":120000}");
+    }
+
+    @Test
+    void namesARequiredFieldThatIsMissing() {
+        String groups = AdminResponses.complete("groups", GROUPS).replace("\"term\"", "\"trem\"");
+        serve("groups", 200, groups, groups.length());
+
+        assertThat(CommandRun.of("status", "--url", url).exits(3).err()).contains(url, "/groups/0/term is missing");
+    }
+
+    @Test
+    void reportsAnUnreadableResultAsAnUnknownOutcome() {
+        serve("groups", 200, GROUPS);
+        serve("groups/g/transfer", 200, "{}", 2);
+
+        assertThat(CommandRun.of("transfer", "--url", url, "--json").exits(5).err())
+                .contains("/group is missing");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "explain", "shards --service s", "timers", "projections"})
+    void showsTheUnknownStatesAndFieldsOfANewerNode(String command) {
+        String newer = "'role': 'novel', 'state': 'novel', 'kind': 'novel', 'extra': [1.50]";
+        String figures = "'published': 1, 'events': 1, 'bytes': 1, 'bytesMax': 1, 'capped': false, 'ageMillis': 1";
+        String lag = "'name': 'p', 'lag': 1, 'lagMillis': 1, 'retentionUsed': 0.5, NEWER";
+        String shards = "{NEWER, 'shard': 0, 'error': 'Down.'}, {'shard': 1, %s, 'projections': [{%s}]}";
+        Map<String, String> routes = Map.of(
+                "groups", "{'groups': [{'group': 'g', NEWER}]}",
+                "explain", "{'groups': [{'group': 'g', 'findings': [{NEWER}]}]}",
+                "services/s", "{'nodes': [{NEWER}], 'moves': [{NEWER}]}",
+                "groups/g/timers", "{'why': 'Down.', 'items': [{NEWER}]}",
+                "feeds", "{'feeds': [{'name': 'g', 'shards': [" + shards.formatted(figures, lag) + "]}]}");
+        routes.forEach(
+                (path, body) -> serve(path, 200, body.replace("NEWER", newer).replace('\'', '"')));
+        String line = command + " --url " + url;
+
+        assertThat(CommandRun.of((Object[]) line.split(" ")).exits(1).out()).contains("novel");
+        assertThat(CommandRun.of((Object[]) (line + " --json").split(" "))
+                        .exits(1)
+                        .out())
+                .contains("\"extra\"");
     }
 
     @Test

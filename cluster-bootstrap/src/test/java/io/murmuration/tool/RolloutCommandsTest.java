@@ -114,7 +114,8 @@ final class RolloutCommandsTest {
             }
             changeOnN3.accept(report);
         }
-        byte[] body = report.toString().getBytes(UTF_8);
+        byte[] body = AdminResponses.complete(path.split("/", 4)[3], report.toString())
+                .getBytes(UTF_8);
         try (exchange) {
             exchange.getResponseHeaders().add("Content-Type", "application/json");
             exchange.sendResponseHeaders(200, body.length);

@@ -284,7 +284,7 @@ final class ServiceBackupTest {
     }
 
     private void serve(String route, String json) {
-        routes.put(route, () -> json(200, json));
+        routes.put(route, () -> json(200, AdminResponses.complete(route.split("/", 2)[1], json.replace('\'', '"'))));
     }
 
     private static Response json(int status, String json) {

@@ -1,5 +1,6 @@
 package io.murmuration.tool.admin;
 
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.RemoteCommand;
@@ -22,8 +23,9 @@ public final class DeleteGroupCommand extends RemoteCommand {
     @Override
     public Integer call() {
         Target target = locate(connection.open());
-        requireConfirmed(target, confirm, "This deletes group " + target.group() + " and its data on all members.");
-        output.document(change(target.node(), target.path("delete"), Output.object()));
+        requireConfirmed(
+                target.group(), confirm, "This deletes group " + target.group() + " and its data on all members.");
+        change(target.node(), target.path("delete"), Output.object(), Completed.class);
         output.line("Deleted group %s.", target.group());
         return ExitCodes.FINE;
     }

@@ -1,9 +1,10 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Finding;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupExplanation;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
@@ -31,10 +32,13 @@ public final class DismissCommand extends RemoteCommand {
         ObjectNode json = Output.object();
         ArrayNode dismissed = json.putArray("dismissed");
         for (NodeClient node : connection.open()) {
-            for (JsonNode group : report(node, true, statusTimeout()).path("groups")) {
+            for (GroupExplanation group : report(node, GroupExplanation.class, statusTimeout())
+                    .value()
+                    .groups()) {
                 if (reportsOther(group)) {
-                    String path = "groups/" + group.path("group").asText() + "/dismiss";
-                    dismissed.add(change(node, path, Output.object().put("node", other)));
+                    String path = "groups/" + group.group() + "/dismiss";
+                    dismissed.add(changeQuietly(node, path, Output.object().put("node", other), Completed.class)
+                            .json());
                     output.line("%s: dismissed the finding about %s.", HealthCommand.label(group), other);
                 }
             }
@@ -47,11 +51,10 @@ public final class DismissCommand extends RemoteCommand {
     }
 
     /** A halted replica reports the same kind about itself, which only its remedy ends. */
-    private boolean reportsOther(JsonNode group) {
-        return !group.path("node").asText().equals(other)
-                && group.path("findings")
-                        .valueStream()
-                        .anyMatch(finding -> finding.path("kind").asText().equals(Finding.Kind.OTHER_GROUP.name())
-                                && finding.path("about").asText().equals(other));
+    private boolean reportsOther(GroupExplanation group) {
+        return !group.node().equals(other)
+                && group.findings().stream()
+                        .anyMatch(finding -> finding.kind().equals(Finding.Kind.OTHER_GROUP.name())
+                                && other.equals(finding.about()));
     }
 }

@@ -1,11 +1,15 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.Drained;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeHealth;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeName;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
+import io.murmuration.tool.client.NodeClient.Response;
 import io.murmuration.tool.client.RemoteCommand;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +59,9 @@ public final class DrainCommand extends RemoteCommand {
                     "--node moves replicas. To move only leaderships, omit it and name that node in --url.");
         }
         // Asking first tells an unreachable node from an unknown outcome.
-        Target target = other == null ? withReport(onlyNode()) : firstAnswer(connection.open(), this::withServices);
+        var report = other == null ? statuses(onlyNode()) : firstAnswer(connection.open(), this::withServices);
         // An older node lists no services, and would refuse the field.
-        movesReplicas = !leadersOnly && !target.status().path("services").isEmpty();
+        movesReplicas = !leadersOnly && report.value().hasServices();
         ObjectNode body = Output.object();
         group().ifPresent(group -> body.put("group", group));
         if (movesReplicas) {
@@ -66,51 +70,37 @@ public final class DrainCommand extends RemoteCommand {
         if (other != null) {
             body.put("node", other);
         }
-        ObjectNode result = change(target.node(), cancel ? "undrain" : "drain", body);
-        output.document(result);
         if (cancel) {
-            output.line(
-                    leadersOnly ? "%s may lead again." : "%s is no longer drained.",
-                    result.path("node").asText());
+            NodeName result = change(report.node(), "undrain", body, NodeName.class);
+            output.line(leadersOnly ? "%s may lead again." : "%s is no longer drained.", result.node());
             return ExitCodes.FINE;
         }
+        Drained result = change(report.node(), "drain", body, Drained.class);
         print(result);
-        return result.path("complete").asBoolean() ? ExitCodes.FINE : ExitCodes.PROBLEM;
+        return result.complete() ? ExitCodes.FINE : ExitCodes.PROBLEM;
     }
 
-    private Target withReport(NodeClient node) {
-        return new Target(node, report(node, false, statusTimeout()));
-    }
-
-    private Target withServices(NodeClient node) {
-        Target target = withReport(node);
-        if (target.status().path("services").isEmpty()) {
-            throw new CommandException(
-                    ExitCodes.UNUSABLE,
+    private Response<NodeHealth<GroupStatus>> withServices(NodeClient node) {
+        var report = statuses(node);
+        if (!report.value().hasServices()) {
+            throw CommandException.unknown(
                     "unknown_service",
-                    "--node needs a sharded service, but "
-                            + target.status().path("node").asText()
+                    "--node needs a sharded service, but " + report.value().node()
                             + " runs none. To drain a node's leaderships, name it in --url.");
         }
-        return target;
+        return report;
     }
 
-    private void print(ObjectNode result) {
-        String name = result.path("node").asText();
-        for (JsonNode moved : result.path("moved")) {
-            output.line(
-                    "%s: moved to %s",
-                    moved.path("group").asText(), moved.path("leader").asText());
+    private void print(Drained result) {
+        String name = result.node();
+        result.moved().forEach(moved -> output.line("%s: moved to %s", moved.group(), moved.leader()));
+        result.remaining().forEach(left -> output.line("%s: not moved. %s", left.group(), left.why()));
+        if (result.services() != null) {
+            result.services().forEach(service -> output.line("%s", describe(service, name)));
         }
-        for (JsonNode left : result.path("remaining")) {
-            output.line(
-                    "%s: not moved. %s",
-                    left.path("group").asText(), left.path("why").asText());
-        }
-        result.path("services").forEach(service -> output.line("%s", describe(service, name)));
-        String verdict = result.path("complete").asBoolean() ? "drained" : "not fully drained";
-        int moved = result.path("moved").size();
-        int left = result.path("remaining").size();
+        String verdict = result.complete() ? "drained" : "not fully drained";
+        int moved = result.moved().size();
+        int left = result.remaining().size();
         if (movesReplicas && moved + left == 0) {
             output.line("%s is %s.", name, verdict);
         } else {
@@ -118,16 +108,16 @@ public final class DrainCommand extends RemoteCommand {
         }
     }
 
-    private static String describe(JsonNode service, String node) {
-        String name = service.path("service").asText() + ": ";
-        String state = service.path("state").asText();
-        if (!service.path("why").isTextual()) {
+    private static String describe(Drained.Service service, String node) {
+        String name = service.service() + ": ";
+        String state = service.state();
+        if (service.why() == null) {
             return name + node + " has no replicas, and receives none until \"murmuration drain --node " + node
                     + " --cancel\", even after a restart."
                     + (state.equals("DRAINED") ? "" : " It is down, and erases its old data if it returns.");
         }
-        return name + "replicas left: " + service.path("replicas").asInt() + ". "
-                + service.path("why").asText()
+        return name + "replicas left: " + service.replicas() + ". "
+                + service.why()
                 + (state.equals("UP") ? "" : " The drain continues; repeat the command to follow it.");
     }
 }

@@ -1,10 +1,13 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.EffectItem;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.PendingPage;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.client.NodeClient;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 
 /** The {@code murmuration effects} command. */
@@ -16,14 +19,9 @@ import picocli.CommandLine.Command;
             "  murmuration effects --url http://10.0.0.1:7626,http://10.0.0.2:7626",
             "  murmuration effects discard ID --confirm shop --url http://10.0.0.1:7626"
         })
-public final class EffectsCommand extends PendingCommand {
+public final class EffectsCommand extends PendingCommand<EffectItem> {
     EffectsCommand() {
-        super("effect");
-    }
-
-    @Override
-    boolean all() {
-        return false;
+        super("effect", EffectItem.class, "ID KEY TYPE AGE AHEAD ATTEMPTS ERROR");
     }
 
     /** Prefers the leader, which alone knows the attempts. */
@@ -36,7 +34,8 @@ public final class EffectsCommand extends PendingCommand {
         for (NodeClient node :
                 nodes.stream().filter(each -> !each.equals(first.node())).toList()) {
             try {
-                Target other = new Target(node, node.get("groups/" + first.group(), statusTimeout()));
+                Target other =
+                        new Target(node, node.get("groups/" + first.group(), GroupStatus.class, statusTimeout()));
                 if (leads(other.status()) && other.term() >= first.term()) {
                     return other;
                 }
@@ -47,37 +46,30 @@ public final class EffectsCommand extends PendingCommand {
         return first;
     }
 
-    private static boolean leads(JsonNode view) {
-        return view.path("node").equals(view.path("leader"));
+    private static boolean leads(GroupStatus status) {
+        return status.node().equals(status.leader());
     }
 
     @Override
-    void remark(JsonNode page) {
-        if (!leads(page) && !page.path("items").isEmpty()) {
+    void remark(PendingPage<EffectItem> page) {
+        if (!page.node().equals(page.leader()) && !page.items().isEmpty()) {
             output.line(
                     "Only the leader knows attempts and their errors. %s",
-                    page.path("leader").isTextual()
-                            ? "Add " + page.path("leader").asText() + " to --url."
-                            : "This node knows no leader.");
+                    page.leader() != null ? "Add " + page.leader() + " to --url." : "This node knows no leader.");
         }
     }
 
     @Override
-    List<String> header() {
-        return List.of("ID", "KEY", "TYPE", "AGE", "AHEAD", "ATTEMPTS", "ERROR");
-    }
-
-    @Override
-    List<String> row(JsonNode effect) {
-        int attempts = effect.path("attempts").asInt();
+    List<String> row(EffectItem effect) {
+        int attempts = effect.attempts();
         return List.of(
-                effect.path("id").asText(),
-                Printable.quoted(effect.path("key").asText()),
-                effect.path("type").asText(),
-                time(effect.path("ageMillis").asLong()),
-                effect.path("ahead").asText(),
+                effect.id(),
+                Printable.quoted(effect.key()),
+                effect.type(),
+                time(effect.ageMillis()),
+                Integer.toString(effect.ahead()),
                 attempts == 0 ? "-" : Integer.toString(attempts),
-                effect.path("error").asText(""));
+                Objects.toString(effect.error(), ""));
     }
 
     @Override

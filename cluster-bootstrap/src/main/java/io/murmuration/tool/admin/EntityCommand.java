@@ -3,6 +3,7 @@ package io.murmuration.tool.admin;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.client.NodeClient.Response;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,17 +43,18 @@ public final class EntityCommand {
             return STATUS_TIMEOUT;
         }
 
-        final ObjectNode show(String action, ObjectNode body) {
+        final <T> T show(String action, ObjectNode body, Class<T> type) {
             Store store = store();
-            ObjectNode result = run(
-                    store.node(),
-                    store.path(action),
-                    body.put("kind", kind).put("after", after).put("limit", limit));
-            result.toPrettyString().lines().forEach(line -> output.line("%s", line));
-            output.document(result);
-            return result;
+            body.put("kind", kind).put("after", after).put("limit", limit);
+            Response<T> result = run(store.node(), store.path(action), body, type);
+            result.json().toPrettyString().lines().forEach(line -> output.line("%s", line));
+            output.document(result.json());
+            return result.value();
         }
     }
+
+    /** The rest of the response is only printed. */
+    record Lookup(boolean exists) {}
 
     @Command(
             name = "get",
@@ -64,9 +66,8 @@ public final class EntityCommand {
 
         @Override
         public Integer call() {
-            return show("get", Output.object().put("key", key)).path("exists").asBoolean()
-                    ? ExitCodes.FINE
-                    : ExitCodes.PROBLEM;
+            Lookup entity = show("get", Output.object().put("key", key), Lookup.class);
+            return entity.exists() ? ExitCodes.FINE : ExitCodes.PROBLEM;
         }
     }
 
@@ -74,7 +75,7 @@ public final class EntityCommand {
     static final class Listing extends Reading {
         @Override
         public Integer call() {
-            show("list", Output.object());
+            show("list", Output.object(), ObjectNode.class);
             return ExitCodes.FINE;
         }
     }

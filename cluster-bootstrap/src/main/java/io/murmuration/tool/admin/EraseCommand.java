@@ -1,5 +1,6 @@
 package io.murmuration.tool.admin;
 
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.RemoteCommand;
@@ -26,11 +27,9 @@ public final class EraseCommand extends RemoteCommand {
     @Override
     public Integer call() {
         Target target = locate(List.of(onlyNode()));
-        String replica = "group " + target.group() + " on "
-                + target.status().path("node").asText();
-        requireConfirmed(target, confirm, "This erases the data of " + replica + ".");
-        output.document(
-                change(target.node(), target.path("erase"), Output.object().put("force", force)));
+        String replica = "group " + target.group() + " on " + target.status().node();
+        requireConfirmed(target.group(), confirm, "This erases the data of " + replica + ".");
+        change(target.node(), target.path("erase"), Output.object().put("force", force), Completed.class);
         output.line("Erased the data of %s.", replica);
         return ExitCodes.FINE;
     }

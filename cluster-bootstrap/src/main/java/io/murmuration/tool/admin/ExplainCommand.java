@@ -1,9 +1,7 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.tool.client.NodeClient;
-import java.time.Duration;
+import io.murmuration.Finding;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupExplanation;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -16,22 +14,29 @@ import picocli.CommandLine.Command;
                 + " upgrades are only printed. Only the leader reports on the other members.",
         footerHeading = "%nExample:%n",
         footer = "  murmuration explain --wait --url http://10.0.0.1:7626,http://10.0.0.2:7626")
-public final class ExplainCommand extends HealthCommand {
-    @Override
-    ObjectNode fetch(NodeClient node, Duration limit) {
-        return report(node, true, limit);
+public final class ExplainCommand extends HealthCommand<GroupExplanation> {
+    ExplainCommand() {
+        super(GroupExplanation.class);
     }
 
     @Override
-    void print(List<JsonNode> groups) {
-        for (JsonNode group : groups) {
-            String verdict = group.path("findings").isEmpty() ? " No problems were found on this node." : "";
-            output.line("%s: %s%s", label(group), group.path("summary").asText(), verdict);
+    void print(List<GroupExplanation> groups) {
+        for (GroupExplanation group : groups) {
+            String verdict = group.findings().isEmpty() ? " No problems were found on this node." : "";
+            output.line("%s: %s%s", label(group), group.summary(), verdict);
         }
     }
 
     @Override
-    Stream<String> problems(JsonNode group) {
-        return findings(group);
+    Stream<String> problems(GroupExplanation group) {
+        return sentences(group.findings());
+    }
+
+    /** A busy machine must not fail a script while its groups work. */
+    @Override
+    long onlyPrinted(GroupExplanation group) {
+        return group.findings().stream()
+                .filter(finding -> finding.kind().equals(Finding.Kind.CPU_STARVED.name()))
+                .count();
     }
 }

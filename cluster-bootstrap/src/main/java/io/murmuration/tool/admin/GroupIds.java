@@ -1,7 +1,6 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.murmuration.ReplicaRole;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.ReplicaHealth;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,13 +14,13 @@ final class GroupIds {
     private GroupIds() {}
 
     /** Returns a sentence for each name under which the replicas belong to different groups. */
-    static List<String> conflicts(List<JsonNode> replicas) {
+    static List<String> conflicts(List<? extends ReplicaHealth> replicas) {
         Map<String, Map<String, Set<String>>> nodes = new TreeMap<>();
-        for (JsonNode replica : replicas) {
-            if (ReplicaRole.of(replica.path("role").asText()).participates()) {
-                nodes.computeIfAbsent(replica.path("group").asText(), name -> new TreeMap<>())
-                        .computeIfAbsent(replica.path("groupId").asText(), id -> new TreeSet<>())
-                        .add(replica.path("node").asText());
+        for (ReplicaHealth replica : replicas) {
+            if (replica.groupId() != null && replica.replicaRole().participates()) {
+                nodes.computeIfAbsent(replica.group(), name -> new TreeMap<>())
+                        .computeIfAbsent(replica.groupId(), id -> new TreeSet<>())
+                        .add(replica.node());
             }
         }
         return nodes.entrySet().stream()

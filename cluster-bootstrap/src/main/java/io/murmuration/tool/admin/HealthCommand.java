@@ -1,8 +1,11 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.Finding;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Problem;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.ReplicaHealth;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeHealth;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -14,23 +17,32 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Collects a report from each node, once or until all are healthy. */
-abstract class HealthCommand extends RemoteCommand {
+abstract class HealthCommand<G extends ReplicaHealth> extends RemoteCommand {
     private static final Duration RETRY = Duration.ofMillis(250);
 
     @Option(names = "--wait", description = "Wait until all is healthy, by default for up to 5m.")
     private boolean wait;
 
-    /** Fetches one node's report; see {@link #report}. */
-    abstract ObjectNode fetch(NodeClient node, Duration limit);
+    private final Class<G> type;
+
+    HealthCommand(Class<G> type) {
+        this.type = type;
+    }
 
     /** Prints the groups of all nodes as text. */
-    abstract void print(List<JsonNode> groups);
+    abstract void print(List<G> groups);
 
     /** A sentence on each problem of a group, or none. */
-    abstract Stream<String> problems(JsonNode group);
+    abstract Stream<String> problems(G group);
+
+    /** How many of those problems do not affect the exit code. */
+    long onlyPrinted(G group) {
+        return 0;
+    }
 
     @Override
     protected final Duration defaultTimeout() {
@@ -41,43 +53,35 @@ abstract class HealthCommand extends RemoteCommand {
     public final Integer call() {
         while (true) {
             List<NodeClient> nodes = awaitNodes();
-            List<CommandException> failures = new ArrayList<>();
-            List<ObjectNode> reports =
-                    nodes.stream().map(node -> reportOrError(node, failures)).toList();
-            List<String> conflicts = GroupIds.conflicts(groups(reports));
-            boolean healthy = conflicts.isEmpty()
-                    && reports.stream()
-                            .allMatch(report -> report.path("healthy").asBoolean());
-            List<String> problems = Stream.concat(
-                            conflicts.stream(), reports.stream().flatMap(this::allProblems))
-                    .toList();
+            Round round = new Round();
+            nodes.forEach(round::ask);
+            List<G> groups =
+                    round.groups.stream().sorted(Comparator.comparing(G::group)).toList();
+            List<String> conflicts = GroupIds.conflicts(groups);
+            boolean healthy = conflicts.isEmpty() && round.healthy;
+            List<String> problems = round.problems;
+            problems.addAll(0, conflicts);
             // A node that has just started may have named the members before it knew them all.
             if (healthy && connection.discovers() && awaitNodes().size() > nodes.size()) {
                 continue;
             }
-            if (healthy || !wait || elapsed().plus(RETRY).compareTo(timeout()) >= 0) {
-                if (failures.size() == nodes.size()) {
-                    throw combined(failures);
+            if (healthy
+                    || !wait
+                    || !awaitRetry(RETRY, problems.isEmpty() ? "a node is not healthy." : problems.get(0))) {
+                if (round.failures.size() == nodes.size()) {
+                    throw combined(round.failures);
                 }
-                print(groups(reports));
+                print(groups);
                 problems.forEach(problem -> output.line("%s", problem));
-                document(reports, conflicts, healthy);
+                hintAtOtherMembers(nodes, groups);
+                ObjectNode json = Output.object().put("healthy", healthy);
+                conflicts.forEach(json.putArray("conflicts")::add);
+                output.document(json.set("nodes", round.documents));
+                long onlyPrinted = groups.stream().mapToLong(this::onlyPrinted).sum();
                 // Scripts gate a rolling restart on --wait, which a failing effect must not stop.
-                return healthy && (wait || problems.size() == starvationFindings(reports))
-                        ? ExitCodes.FINE
-                        : ExitCodes.PROBLEM;
+                return healthy && (wait || problems.size() == onlyPrinted) ? ExitCodes.FINE : ExitCodes.PROBLEM;
             }
-            progress("Waiting: " + problems.stream().findFirst().orElse("a node is not healthy."));
-            pause(RETRY);
         }
-    }
-
-    /** They are only printed, because a busy machine must not fail a script while its groups work. */
-    private static long starvationFindings(List<ObjectNode> reports) {
-        return groups(reports).stream()
-                .flatMap(group -> group.path("findings").findValuesAsText("kind").stream())
-                .filter(Finding.Kind.CPU_STARVED.name()::equals)
-                .count();
     }
 
     /** With {@code --wait}, the node that names the others may be restarting. */
@@ -86,11 +90,9 @@ abstract class HealthCommand extends RemoteCommand {
             try {
                 return connection.discovers() ? discover() : connection.listed();
             } catch (CommandException failure) {
-                if (isFinal(failure) || !wait || elapsed().plus(RETRY).compareTo(timeout()) >= 0) {
+                if (isFinal(failure) || !wait || !awaitRetry(RETRY, failure.getMessage())) {
                     throw failure;
                 }
-                progress("Waiting: " + failure.getMessage());
-                pause(RETRY);
             }
         }
     }
@@ -101,66 +103,55 @@ abstract class HealthCommand extends RemoteCommand {
     }
 
     /** The verdict on one URL is about that node, because scripts rely on it. A person may have wanted all. */
-    private void hintAtOtherMembers(List<ObjectNode> reports) {
-        boolean alone = reports.get(0)
-                .path("groups")
-                .valueStream()
-                .allMatch(group -> group.path("members").size() < 2);
-        if (reports.size() == 1 && !alone && !wait && !connection.discovers()) {
-            output.hint("This is only " + reports.get(0).path("node").asText() + ". Add --discover for all members.");
+    private void hintAtOtherMembers(List<NodeClient> nodes, List<G> groups) {
+        boolean hasOthers = groups.stream()
+                .anyMatch(group ->
+                        group instanceof GroupStatus own && own.members().size() > 1);
+        if (nodes.size() == 1 && hasOthers && !wait && !connection.discovers()) {
+            output.hint("This is only " + groups.get(0).node() + ". Add --discover for all members.");
         }
     }
 
-    private ObjectNode reportOrError(NodeClient node, List<CommandException> failures) {
-        ObjectNode json = Output.object().put("url", node.url());
-        try {
-            return json.setAll(fetch(node, wait ? statusTimeout() : timeout()));
-        } catch (CommandException failure) {
-            if (isFinal(failure)) {
-                throw failure;
+    /** The answers to one request to each node. */
+    private final class Round {
+        private final ArrayNode documents = Output.object().arrayNode();
+        private final List<G> groups = new ArrayList<>();
+        private final List<String> problems = new ArrayList<>();
+        private final List<CommandException> failures = new ArrayList<>();
+        private boolean healthy = true;
+
+        void ask(NodeClient node) {
+            ObjectNode json = documents.addObject().put("url", node.url());
+            try {
+                var report = report(node, type, wait ? statusTimeout() : timeout());
+                json.setAll(report.json());
+                add(report.value());
+            } catch (CommandException failure) {
+                if (isFinal(failure)) {
+                    throw failure;
+                }
+                healthy = false;
+                failures.add(failure);
+                problems.add(String.valueOf(failure.getMessage()));
+                json.put("healthy", false).put("error", failure.getMessage()).put("code", failure.code());
             }
-            failures.add(failure);
-            return json.put("healthy", false).put("error", failure.getMessage()).put("code", failure.code());
+        }
+
+        private void add(NodeHealth<G> report) {
+            healthy &= report.healthy();
+            groups.addAll(report.groups());
+            Stream.concat(Stream.ofNullable(report.why()), sentences(report.findings()))
+                    .forEach(why -> problems.add(report.node() + ": " + why));
+            report.groups().forEach(group -> problems(group).forEach(why -> problems.add(label(group) + ": " + why)));
         }
     }
 
-    private static List<JsonNode> groups(List<ObjectNode> reports) {
-        return reports.stream()
-                .flatMap(report -> report.path("groups").valueStream())
-                .sorted(Comparator.comparing(group -> group.path("group").asText()))
-                .toList();
+    /** Words the findings of a group or a node. */
+    static Stream<String> sentences(@Nullable List<Problem> findings) {
+        return findings == null ? Stream.empty() : findings.stream().map(each -> each.kind() + ": " + each.sentence());
     }
 
-    private void document(List<ObjectNode> reports, List<String> conflicts, boolean healthy) {
-        hintAtOtherMembers(reports);
-        ObjectNode json = Output.object().put("healthy", healthy);
-        conflicts.forEach(json.putArray("conflicts")::add);
-        json.putArray("nodes").addAll(reports);
-        output.document(json);
-    }
-
-    private Stream<String> allProblems(ObjectNode report) {
-        if (report.has("error")) {
-            return Stream.of(report.path("error").asText());
-        }
-        Stream<String> own = Stream.concat(Stream.ofNullable(report.path("why").textValue()), findings(report))
-                .map(why -> report.path("node").asText() + ": " + why);
-        return Stream.concat(
-                own,
-                report.path("groups")
-                        .valueStream()
-                        .flatMap(group -> problems(group).map(problem -> label(group) + ": " + problem)));
-    }
-
-    /** The findings of a group or a node. */
-    static Stream<String> findings(JsonNode subject) {
-        return subject.path("findings")
-                .valueStream()
-                .map(finding -> finding.path("kind").asText() + ": "
-                        + finding.path("sentence").asText());
-    }
-
-    static String label(JsonNode group) {
-        return group.path("group").asText() + "/" + group.path("node").asText();
+    static String label(ReplicaHealth replica) {
+        return replica.group() + "/" + replica.node();
     }
 }

@@ -1,8 +1,10 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.Membership;
+import io.murmuration.bootstrap.admin.json.AdminJson;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupMembers;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -11,6 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -70,34 +75,35 @@ public final class MembersCommand extends RemoteCommand {
         } else {
             nodes.forEach(body.putArray("nodes")::add);
         }
-        print(change(target.node(), target.path("members/" + name), body));
+        print(change(target.node(), target.path("members/" + name), body, GroupMembers.class), null, null);
         return ExitCodes.FINE;
     }
 
     private int list(Target target) {
-        ObjectNode status = target.status();
-        ObjectNode members = Output.object().put("group", target.group());
-        members.set("voters", status.get("members"));
-        List.of("outgoing", "learners", "leader", "change", "why").forEach(key -> members.set(key, status.get(key)));
-        print(members);
+        GroupStatus status = target.status();
+        GroupMembers members = new GroupMembers(status.group(), status.members(), status.outgoing(), status.learners());
+        print(members, status.leader(), status.change());
+        output.document(AdminJson.tree(members)
+                .put("leader", status.leader())
+                .put("change", status.change())
+                .put("why", status.why()));
         if (target.participates()) {
             return ExitCodes.FINE;
         }
         output.line(
                 "This list may be out of date, because %s is not healthy. %s",
-                status.path("node").asText(), status.path("why").asText(""));
+                status.node(), Objects.toString(status.why(), ""));
         return ExitCodes.PROBLEM;
     }
 
-    private void print(ObjectNode members) {
-        List<List<String>> rows = new ArrayList<>();
-        for (String key : List.of("group", "leader", "voters", "outgoing", "learners", "change")) {
-            JsonNode value = members.path(key);
-            if (value.isTextual() || !value.isEmpty()) {
-                rows.add(List.of(key + ":", value.isArray() ? names(value) : value.asText()));
-            }
-        }
-        output.table(rows);
-        output.document(members);
+    private void print(GroupMembers members, @Nullable String leader, @Nullable String change) {
+        Stream<List<String>> rows = Stream.of(
+                List.of("group:", members.group()),
+                List.of("leader:", Objects.toString(leader, "")),
+                List.of("voters:", String.join(",", members.voters())),
+                List.of("outgoing:", String.join(",", members.outgoing())),
+                List.of("learners:", String.join(",", members.learners())),
+                List.of("change:", Objects.toString(change, "")));
+        output.table(rows.filter(row -> !row.get(1).isEmpty()).toList());
     }
 }

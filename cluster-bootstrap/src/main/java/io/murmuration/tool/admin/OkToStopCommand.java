@@ -8,6 +8,8 @@ import io.murmuration.actor.status.StopRule;
 import io.murmuration.actor.status.StopRule.Blocker;
 import io.murmuration.actor.status.StopRule.Reason;
 import io.murmuration.actor.status.StopRule.Survey;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupExplanation;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.ViewTiming;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -96,23 +98,17 @@ public final class OkToStopCommand extends RemoteCommand {
                     blockers = judge(answers, committed);
                 }
                 boolean retry = wait || blockers.stream().map(Blocker::reason).allMatch(UNDECIDED::contains);
-                if (blockers.isEmpty() || !retry || isLate()) {
+                if (blockers.isEmpty() || !retry || !awaitRetry(RETRY, describe(blockers.get(0)))) {
                     return finish(answers, blockers);
                 }
-                progress("Waiting: " + describe(blockers.get(0)));
             } catch (CommandException failure) {
-                if (isFinal(failure) || failure.exitCode() == ExitCodes.UNUSABLE || !wait || isLate()) {
+                boolean retry = wait && !isFinal(failure) && failure.exitCode() != ExitCodes.UNUSABLE;
+                if (!retry || !awaitRetry(RETRY, failure.getMessage())) {
                     throw failure;
                 }
                 electingSince.clear();
-                progress("Waiting: " + failure.getMessage());
             }
-            pause(RETRY);
         }
-    }
-
-    private boolean isLate() {
-        return elapsed().plus(RETRY).compareTo(timeout()) >= 0;
     }
 
     private List<Answer> askAll() {
@@ -142,28 +138,20 @@ public final class OkToStopCommand extends RemoteCommand {
 
     /** The node may have groups that the first one does not know. A member that stays unknown does not count. */
     private List<NodeClient> furtherMembers(List<Answer> answers) {
-        NodeClient own = clientOfNode(answers);
+
         Set<String> asked =
                 answers.stream().map(answer -> answer.client().url()).collect(Collectors.toSet());
         try {
-            return own == null
-                    ? List.of()
-                    : MemberDiscovery.from(own).stream()
-                            .filter(client -> !asked.contains(client.url()))
-                            .toList();
+            return answers.stream()
+                    .filter(answer ->
+                            answer.report() != null && answer.report().node().equals(node))
+                    .limit(1)
+                    .flatMap(own -> new MemberDiscovery(List.of(own.client())).all().stream())
+                    .filter(client -> !asked.contains(client.url()))
+                    .toList();
         } catch (CommandException olderOrStopping) {
             return List.of();
         }
-    }
-
-    private @Nullable NodeClient clientOfNode(List<Answer> answers) {
-        for (Answer answer : answers) {
-            NodeReport report = answer.report();
-            if (report != null && report.node().equals(node)) {
-                return answer.client();
-            }
-        }
-        return null;
     }
 
     /** Asks all at once, so that the reports describe about the same moment. */
@@ -176,8 +164,9 @@ public final class OkToStopCommand extends RemoteCommand {
 
     private Answer answer(NodeClient client) {
         try {
-            ObjectNode statuses = report(client, false, statusTimeout());
-            return new Answer(client, NodeReport.of(statuses, report(client, true, statusTimeout())), null);
+            ObjectNode statuses = statuses(client).json();
+            var explanations = report(client, GroupExplanation.class, statusTimeout());
+            return new Answer(client, NodeReport.of(statuses, explanations.json()), null);
         } catch (CommandException failure) {
             return new Answer(client, null, failure);
         }
@@ -196,9 +185,8 @@ public final class OkToStopCommand extends RemoteCommand {
                             .anyMatch(replica -> replica.group().equals(group)))
                     .findFirst()
                     .orElseThrow();
-            ObjectNode view = member.client().get("groups/" + group + "/view", statusTimeout());
-            electionTimeout =
-                    Duration.ofMillis(view.path("electionTimeoutMillis").asLong(1_000));
+            ViewTiming view = member.client().get("groups/" + group + "/view", ViewTiming.class, statusTimeout());
+            electionTimeout = Duration.ofMillis(view.electionTimeoutMillis());
         }
         return electionTimeout;
     }

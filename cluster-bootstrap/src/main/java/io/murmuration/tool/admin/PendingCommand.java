@@ -1,11 +1,13 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.PendingPage;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
+import io.murmuration.tool.client.NodeClient.Response;
 import io.murmuration.tool.client.RemoteCommand;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** What the {@code timers} and {@code effects} commands share: listing a page, and retrying or discarding an item. */
-abstract class PendingCommand extends RemoteCommand {
+abstract class PendingCommand<T> extends RemoteCommand {
     enum Action {
         LIST,
         RETRY,
@@ -43,16 +45,21 @@ abstract class PendingCommand extends RemoteCommand {
     /** "timer" or "effect". */
     private final String noun;
 
-    PendingCommand(String noun) {
+    private final Class<T> type;
+    private final String headings;
+
+    PendingCommand(String noun, Class<T> type, String headings) {
         this.noun = noun;
+        this.type = type;
+        this.headings = headings;
     }
 
     /** Whether to retry all items. */
-    abstract boolean all();
+    boolean all() {
+        return false;
+    }
 
-    abstract List<String> header();
-
-    abstract List<String> row(JsonNode item);
+    abstract List<String> row(T item);
 
     /** What discarding an item means, as sentences. */
     abstract String consequence();
@@ -63,7 +70,7 @@ abstract class PendingCommand extends RemoteCommand {
     }
 
     /** Prints what the reader of this page must know. */
-    void remark(JsonNode page) {}
+    void remark(PendingPage<T> page) {}
 
     @Override
     protected final Duration defaultTimeout() {
@@ -81,11 +88,13 @@ abstract class PendingCommand extends RemoteCommand {
         String what = all() ? "the " + noun + "s that were set aside" : noun + " " + id;
         if (action == Action.DISCARD) {
             requireConfirmed(
-                    target, confirm, "This removes " + what + " from group " + target.group() + ". " + consequence());
+                    target.group(),
+                    confirm,
+                    "This removes " + what + " from group " + target.group() + ". " + consequence());
         }
         ObjectNode body =
                 all() ? Output.object().put("all", true) : Output.object().put("id", id);
-        output.document(change(target.node(), target.path(noun + "s/" + name), body));
+        change(target.node(), target.path(noun + "s/" + name), body, Completed.class);
         output.line("%s %s in group %s.", action == Action.RETRY ? "Retrying" : "Discarded", what, target.group());
         return ExitCodes.FINE;
     }
@@ -111,36 +120,26 @@ abstract class PendingCommand extends RemoteCommand {
         if (after != null) {
             query.add("after=" + URLEncoder.encode(after, StandardCharsets.UTF_8));
         }
-        ObjectNode page = target.node().get(target.path(noun + "s?" + String.join("&", query)), timeout());
-        if (!page.path("items").isArray()) {
-            throw target.node().notAdminApi("unexpected JSON");
-        }
-        List<List<String>> rows = new ArrayList<>(List.of(header()));
-        page.path("items").forEach(item -> rows.add(row(item)));
-        if (rows.size() > 1) {
-            output.table(rows);
+        ObjectNode json = target.node().get(target.path(noun + "s?" + String.join("&", query)), timeout());
+        Response<PendingPage<T>> response = target.node().read(json, PendingPage.class, type);
+        PendingPage<T> page = response.value();
+        if (!page.items().isEmpty()) {
+            output.table(headings, page.items().stream().map(this::row));
             output.line("");
         }
-        String node = page.path("node").asText();
+        String node = page.node();
         output.line(
                 "%,d of %,d %ss of group %s, as %s sees them at index %d.",
-                rows.size() - 1,
-                page.path("total").asLong(),
-                noun,
-                target.group(),
-                node,
-                page.path("index").asLong());
+                page.items().size(), page.total(), noun, target.group(), node, page.index());
         remark(page);
-        if (page.path("next").isTextual()) {
-            output.line("For the next page, use --after %s", page.path("next").asText());
+        if (page.next() != null) {
+            output.line("For the next page, use --after %s", page.next());
         }
-        output.document(page);
-        if (!page.path("why").isTextual()) {
+        output.document(json);
+        if (page.why() == null) {
             return ExitCodes.FINE;
         }
-        output.line(
-                "This list may be out of date, because %s is not healthy. %s",
-                node, page.path("why").asText());
+        output.line("This list may be out of date, because %s is not healthy. %s", node, page.why());
         return ExitCodes.PROBLEM;
     }
 

@@ -1,11 +1,17 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.FeedError;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.FeedFigures;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.FeedList;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.FeedShard;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ProjectionChanged;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ProjectionLag;
 import io.murmuration.tool.cli.CommandException;
-import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
+import io.murmuration.tool.client.NodeClient.Response;
 import io.murmuration.tool.client.RemoteCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +57,7 @@ public final class ProjectionsCommand extends RemoteCommand {
             description = "The name of the group or service. Required to rebuild.")
     private @Nullable String confirm;
 
-    private record Found(NodeClient node, List<JsonNode> feeds) {}
+    private record Found(NodeClient node, List<FeedList.Feed> feeds, ArrayNode json) {}
 
     @Override
     protected Duration defaultTimeout() {
@@ -63,104 +69,83 @@ public final class ProjectionsCommand extends RemoteCommand {
         if (action == Action.LIST ? projection != null || shard != null || confirm != null : projection == null) {
             throw CommandException.unusable(
                     "Name a projection to rebuild or forget it. The list takes no name, --shard or --confirm.");
-        } else if (service != null && group().isPresent()) {
-            throw CommandException.unusable("Give either --service or --group.");
         }
+        checkService(service);
         Found found = firstAnswer(connection.open(), this::find);
-        return action == Action.LIST ? list(found.feeds()) : request(found);
+        return action == Action.LIST ? list(found) : request(found);
     }
 
     private Found find(NodeClient node) {
         String wanted = service != null ? service : group().orElse(confirm);
-        JsonNode all = node.get("feeds", statusTimeout()).path("feeds");
-        if (!all.isArray()
-                || !all.valueStream()
-                        .allMatch(feed -> isGroupName(feed.path("name").asText()))) {
-            throw node.notAdminApi("unexpected JSON");
+        Response<FeedList> all = node.read(node.get("feeds", statusTimeout()), FeedList.class);
+        Found found = new Found(node, new ArrayList<>(), Output.object().arrayNode());
+        for (int i = 0; i < all.value().feeds().size(); i++) {
+            FeedList.Feed feed = all.value().feeds().get(i);
+            node.requireName(feed.name());
+            if (wanted == null || wanted.equals(feed.name())) {
+                found.feeds().add(feed);
+                found.json().add(all.json().required("feeds").get(i));
+            }
         }
-        List<JsonNode> feeds = all.valueStream()
-                .filter(feed ->
-                        wanted == null || wanted.equals(feed.path("name").asText()))
-                .toList();
-        if (feeds.isEmpty()) {
-            throw new CommandException(
-                    ExitCodes.UNUSABLE,
+        if (found.feeds().isEmpty()) {
+            throw CommandException.unknown(
                     "unknown_feed",
                     node.url() + " has no feed" + (wanted == null ? "" : " of " + wanted)
                             + ". Check the name, or name another node in --url.");
         }
-        return new Found(node, feeds);
+        return found;
     }
 
-    private int list(List<JsonNode> feeds) {
-        output.document(Output.object().set("feeds", Output.object().arrayNode().addAll(feeds)));
+    private int list(Found found) {
+        output.document(Output.object().set("feeds", found.json()));
         List<String> problems = new ArrayList<>();
-        for (JsonNode feed : feeds) {
-            String name = feed.path("name").asText();
-            JsonNode shards = feed.path("shards");
-            output.line(
-                    "The feed of %s holds %,d events in %,d of %,d bytes.%s",
-                    name,
-                    sum(shards, "events"),
-                    sum(shards, "bytes"),
-                    sum(shards, "bytesMax"),
-                    shards.findValuesAsText("capped").contains("true")
-                            ? " The heap limits it to less than was declared."
-                            : "");
-            List<List<String>> rows = new ArrayList<>(
-                    List.of(List.of("PROJECTION", "SHARD", "NODE", "STATE", "LAG", "AGE", "RETENTION")));
-            for (JsonNode each : shards) {
-                String number = each.path("shard").asText();
-                if (each.has("error")) {
-                    problems.add("Shard " + number + " of " + name + " does not answer: "
-                            + each.path("error").asText());
-                }
-                for (JsonNode one : each.path("projections")) {
-                    rows.add(row(number, one));
-                    if (one.path("failure").isTextual()) {
-                        problems.add(one.path("name").asText() + " fails in shard " + number + " of " + name + ": "
-                                + one.path("failure").asText());
-                    }
-                }
-            }
-            if (rows.size() > 1) {
-                output.table(rows);
-            }
-        }
+        found.feeds().forEach(feed -> print(feed, problems));
         problems.forEach(problem -> output.line("%s", problem));
         return problems.isEmpty() ? 0 : 1;
     }
 
-    private static long sum(JsonNode shards, String field) {
-        return shards.valueStream().mapToLong(each -> each.path(field).asLong()).sum();
-    }
-
-    private static List<String> row(String number, JsonNode one) {
-        return List.of(
-                one.path("name").asText(),
-                number,
-                one.path("node").asText("-"),
-                one.path("state").asText(),
-                one.path("lag").asText(),
-                one.path("lagMillis").asLong() / 1_000 + "s",
-                Math.round(100 * one.path("retentionUsed").asDouble()) + "%");
+    private void print(FeedList.Feed feed, List<String> problems) {
+        List<FeedFigures> answers = new ArrayList<>();
+        List<List<String>> rows = new ArrayList<>();
+        for (FeedShard each : feed.shards()) {
+            if (each instanceof FeedError failed) {
+                problems.add("Shard " + failed.shard() + " of " + feed.name() + " does not answer: " + failed.error());
+                continue;
+            }
+            FeedFigures figures = (FeedFigures) each;
+            answers.add(figures);
+            for (ProjectionLag one : figures.projections()) {
+                String age = one.lagMillis() / 1_000 + "s";
+                String retention = Math.round(100 * one.retentionUsed()) + "%";
+                rows.add(Output.row(one.name(), figures.shard(), one.node(), one.state(), one.lag(), age, retention));
+                if (one.failure() != null) {
+                    problems.add(one.name() + " fails in shard " + figures.shard() + " of " + feed.name() + ": "
+                            + one.failure());
+                }
+            }
+        }
+        output.line(
+                "The feed of %s holds %,d events in %,d of %,d bytes.%s",
+                feed.name(),
+                answers.stream().mapToLong(FeedFigures::events).sum(),
+                answers.stream().mapToLong(FeedFigures::bytes).sum(),
+                answers.stream().mapToLong(FeedFigures::bytesMax).sum(),
+                answers.stream().anyMatch(FeedFigures::capped) ? " The heap limits it to less than was declared." : "");
+        if (!rows.isEmpty()) {
+            output.table("PROJECTION SHARD NODE STATE LAG AGE RETENTION", rows.stream());
+        }
     }
 
     private int request(Found found) {
-        String name = found.feeds().get(0).path("name").asText();
+        String name = found.feeds().get(0).name();
         if (found.feeds().size() > 1) {
             throw CommandException.unusable("The node has several feeds. Choose one with --service or --group.");
-        } else if (action == Action.REBUILD && !name.equals(confirm)) {
-            throw CommandException.unusable("This discards what " + projection
-                    + " has written, and writes it again. Nothing was changed. To proceed, repeat the"
-                    + " command with --confirm "
-                    + name + ".");
+        } else if (action == Action.REBUILD) {
+            requireConfirmed(name, confirm, "This discards what " + projection + " has written, and writes it again.");
         }
         ObjectNode body = Output.object().put("projection", projection);
-        output.document(change(
-                found.node(),
-                "feeds/" + name + "/" + action.name().toLowerCase(Locale.ROOT),
-                shard == null ? body : body.put("shard", shard)));
+        String path = "feeds/" + name + "/" + action.name().toLowerCase(Locale.ROOT);
+        change(found.node(), path, shard == null ? body : body.put("shard", shard), ProjectionChanged.class);
         output.line(
                 "%s the projection %s of %s.",
                 action == Action.REBUILD ? "Rebuilding" : "Forgot", String.valueOf(projection), name);

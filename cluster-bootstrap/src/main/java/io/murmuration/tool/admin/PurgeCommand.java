@@ -1,6 +1,6 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.Purged;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import java.time.Duration;
@@ -20,10 +20,9 @@ public final class PurgeCommand extends StoreCommand {
     @Override
     public Integer call() {
         Store store = store();
-        ObjectNode result = change(store.node(), store.path("purge"), Output.object());
-        output.line("Purged %s on %s. These can still hold deleted data:", store.name(), names(result.path("nodes")));
-        result.path("holders").forEachEntry((holder, sentence) -> output.line("  %s: %s", holder, sentence.asText()));
-        output.document(result);
+        Purged result = change(store.node(), store.path("purge"), Output.object(), Purged.class);
+        output.line("Purged %s on %s. These can still hold deleted data:", store.name(), names(result.nodes()));
+        result.holders().forEach((holder, sentence) -> output.line("  %s: %s", holder, sentence));
         return ExitCodes.FINE;
     }
 }

@@ -1,6 +1,6 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Reseeded;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.RemoteCommand;
@@ -22,11 +22,10 @@ public final class ReseedCommand extends RemoteCommand {
     @Override
     public Integer call() {
         Target target = locate(List.of(onlyNode()));
-        ObjectNode result = change(target.node(), target.path("reseed"), Output.object());
+        Reseeded result = change(target.node(), target.path("reseed"), Output.object(), Reseeded.class);
         output.line(
                 "%s has another member's state of group %s. Check it with \"murmuration verify --group %2$s\".",
-                result.path("node").asText(), target.group());
-        output.document(result);
+                result.node(), target.group());
         return ExitCodes.FINE;
     }
 }

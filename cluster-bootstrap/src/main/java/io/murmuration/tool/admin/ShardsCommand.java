@@ -1,19 +1,20 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServiceList;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServicePlacement;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
+import io.murmuration.tool.client.NodeClient.Response;
 import io.murmuration.tool.client.RemoteCommand;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,127 +45,101 @@ public final class ShardsCommand extends RemoteCommand {
     public Integer call() {
         if (group().isPresent()) {
             throw CommandException.unusable("This command takes --service, not --group.");
-        } else if (service != null && !isGroupName(service)) {
-            throw CommandException.unusable("The service name \"" + service
-                    + "\" is invalid; a name has only letters, digits, hyphens and underscores.");
         }
+        checkService(service);
         List<NodeClient> nodes = connection.open();
         while (true) {
             try {
-                ArrayNode placements = firstAnswer(nodes, this::placements);
-                Optional<JsonNode> unbalanced = placements
-                        .valueStream()
-                        .filter(placement -> !placement.path("balanced").asBoolean())
+                List<Response<ServicePlacement>> placements = firstAnswer(nodes, this::placements);
+                Optional<ServicePlacement> unbalanced = placements.stream()
+                        .map(Response::value)
+                        .filter(placement -> !placement.balanced())
                         .findFirst();
-                if (unbalanced.isEmpty() || !keepsWaiting()) {
+                if (unbalanced.isEmpty() || !wait || !awaitRetry(RETRY, verdict(unbalanced.get()))) {
                     return finish(placements, unbalanced.isEmpty());
                 }
-                progress("Waiting: " + verdict(unbalanced.get()));
             } catch (CommandException failure) {
-                if (isFinal(failure) || !keepsWaiting()) {
+                if (isFinal(failure) || !wait || !awaitRetry(RETRY, failure.getMessage())) {
                     throw failure;
                 }
-                progress("Waiting: " + failure.getMessage());
             }
-            pause(RETRY);
         }
     }
 
-    private boolean keepsWaiting() {
-        return wait && elapsed().plus(RETRY).compareTo(timeout()) < 0;
-    }
-
-    private ArrayNode placements(NodeClient node) {
-        ArrayNode placements = Output.object().arrayNode();
-        for (String name : service == null ? servicesOf(node) : List.of(service)) {
-            ObjectNode placement = node.get("services/" + name, statusTimeout());
-            if (!placement.path("balanced").isBoolean()) {
-                throw node.notAdminApi("unexpected JSON");
-            }
-            placements.add(placement);
-        }
-        return placements;
+    private List<Response<ServicePlacement>> placements(NodeClient node) {
+        List<String> names = service == null ? servicesOf(node) : List.of(service);
+        return names.stream()
+                .map(name -> node.read(node.get("services/" + name, statusTimeout()), ServicePlacement.class))
+                .toList();
     }
 
     private List<String> servicesOf(NodeClient node) {
-        ObjectNode list = node.get("services", statusTimeout());
-        List<String> names = list.path("services").findValuesAsText("service");
-        if (!list.path("services").isArray() || !names.stream().allMatch(RemoteCommand::isGroupName)) {
-            throw node.notAdminApi("unexpected JSON");
-        } else if (names.isEmpty()) {
-            throw new CommandException(
-                    ExitCodes.UNUSABLE,
-                    "unknown_service",
-                    "Node " + list.path("node").asText() + " runs no sharded service. Name another node in --url.");
+        ServiceList list = node.get("services", ServiceList.class, statusTimeout());
+        list.names().forEach(node::requireName);
+        if (list.services().isEmpty()) {
+            throw CommandException.unknown(
+                    "unknown_service", "Node " + list.node() + " runs no sharded service. Name another node in --url.");
         }
-        return names;
+        return list.names();
     }
 
-    private int finish(ArrayNode placements, boolean balanced) {
-        for (int i = 0; i < placements.size(); i++) {
-            if (i > 0) {
+    private int finish(List<Response<ServicePlacement>> placements, boolean balanced) {
+        ArrayNode printed = Output.object().arrayNode();
+        for (Response<ServicePlacement> placement : placements) {
+            if (!printed.isEmpty()) {
                 output.line("");
             }
-            print(placements.get(i));
+            print(placement.value());
+            printed.add(placement.json());
         }
-        output.document(Output.object().put("balanced", balanced).set("services", placements));
+        output.document(Output.object().put("balanced", balanced).set("services", printed));
         return balanced ? ExitCodes.FINE : ExitCodes.PROBLEM;
     }
 
-    private void print(JsonNode placement) {
+    private void print(ServicePlacement placement) {
         output.line(
                 "%s: %d shards, replication factor %d, placement group on %s",
-                placement.path("service").asText(),
-                placement.path("shards").size(),
-                placement.path("replicationFactor").asInt(),
-                names(placement.path("placementVoters")));
-        table(placement.path("nodes"), "NODE ZONE STATE REPLICAS LEADERS", "name zone state replicas leaders");
+                placement.service(),
+                placement.shards().size(),
+                placement.replicationFactor(),
+                names(placement.placementVoters()));
+        table("NODE ZONE STATE REPLICAS LEADERS", placement.nodes(), node -> {
+            String state = node.state().toLowerCase(Locale.ROOT);
+            return Output.row(node.name(), node.zone(), state, node.replicas(), node.leaders());
+        });
         if (each) {
-            table(placement.path("shards"), "SHARD GROUP LEADER VOTERS", "number group leader voters");
+            table(
+                    "SHARD GROUP LEADER VOTERS",
+                    placement.shards(),
+                    shard -> Output.row(shard.number(), shard.group(), shard.leader(), names(shard.voters())));
         }
-        table(placement.path("moves"), "MOVING KIND FROM TO STARTED", "group kind from to started");
-        for (JsonNode move : placement.path("moves")) {
-            if (move.path("failure").isTextual()) {
-                output.line(
-                        "%s: its previous move failed. %s",
-                        move.path("group").asText(), move.path("failure").asText());
+        table("MOVING KIND FROM TO STARTED", placement.moves(), move -> {
+            String started = move.started().replaceFirst("\\.\\d+Z$", "Z");
+            return Output.row(move.group(), move.kind().toLowerCase(Locale.ROOT), move.from(), move.to(), started);
+        });
+        for (ServicePlacement.Move move : placement.moves()) {
+            if (move.failure() != null) {
+                output.line("%s: its previous move failed. %s", move.group(), move.failure());
             }
         }
         output.line("");
         output.line(
                 "Completed: %d replica moves, %d leadership transfers.",
-                placement.path("replicaMoves").asLong(),
-                placement.path("leaderMoves").asLong());
+                placement.replicaMoves(), placement.leaderMoves());
         output.line("%s", verdict(placement));
     }
 
-    private void table(JsonNode items, String headings, String keys) {
-        if (items.isEmpty()) {
-            return;
+    private <T> void table(String headings, List<T> items, Function<T, List<String>> row) {
+        if (!items.isEmpty()) {
+            output.line("");
+            output.table(headings, items.stream().map(row));
         }
-        List<List<String>> rows = new ArrayList<>(List.of(List.of(headings.split(" "))));
-        for (JsonNode item : items) {
-            rows.add(Stream.of(keys.split(" "))
-                    .map(key -> cell(key, item.path(key)))
-                    .toList());
-        }
-        output.line("");
-        output.table(rows);
     }
 
-    private static String cell(String key, JsonNode value) {
-        String text = value.isArray() ? names(value) : value.asText("");
-        return switch (key) {
-            case "state", "kind" -> text.toLowerCase(Locale.ROOT);
-            case "started" -> text.replaceFirst("\\.\\d+Z$", "Z");
-            default -> text.isEmpty() ? "-" : text;
-        };
-    }
-
-    private static String verdict(JsonNode placement) {
-        String name = placement.path("service").asText();
-        return placement.path("balanced").asBoolean()
+    private static String verdict(ServicePlacement placement) {
+        String name = placement.service();
+        return placement.balanced()
                 ? name + " is balanced."
-                : name + " is not balanced. " + placement.path("why").asText("");
+                : name + " is not balanced. " + Objects.toString(placement.why(), "");
     }
 }

@@ -1,6 +1,6 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.SnapshotTaken;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.RemoteCommand;
@@ -21,13 +21,9 @@ public final class SnapshotCommand extends RemoteCommand {
     @Override
     public Integer call() {
         Target target = locate(List.of(onlyNode()));
-        ObjectNode result = change(target.node(), target.path("snapshot"), Output.object());
+        SnapshotTaken result = change(target.node(), target.path("snapshot"), Output.object(), SnapshotTaken.class);
         output.line(
-                "%s has a durable snapshot of group %s at index %d.",
-                result.path("node").asText(),
-                target.group(),
-                result.path("index").asLong());
-        output.document(result);
+                "%s has a durable snapshot of group %s at index %d.", result.node(), target.group(), result.index());
         return ExitCodes.FINE;
     }
 }

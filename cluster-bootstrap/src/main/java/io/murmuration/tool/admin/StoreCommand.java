@@ -1,5 +1,6 @@
 package io.murmuration.tool.admin;
 
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.StoreList;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.client.NodeClient;
 import io.murmuration.tool.client.RemoteCommand;
@@ -22,13 +23,12 @@ abstract class StoreCommand extends RemoteCommand {
     }
 
     final Store store() {
-        if (service != null && group().isPresent()) {
-            throw CommandException.unusable("Pass either --service or --group.");
-        }
+        checkService(service);
         String wanted = group().orElse(service);
         return firstAnswer(connection.open(), node -> {
-            List<String> names =
-                    node.get("stores", statusTimeout()).path("stores").findValuesAsText("name");
+            List<String> names = node.get("stores", StoreList.class, statusTimeout()).stores().stream()
+                    .map(StoreList.Store::name)
+                    .toList();
             String name = wanted == null && names.size() == 1 ? names.get(0) : wanted;
             if (name == null || !names.contains(name) || !isGroupName(name)) {
                 throw CommandException.unusable(

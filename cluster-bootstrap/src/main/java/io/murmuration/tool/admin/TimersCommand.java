@@ -1,6 +1,6 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.TimerItem;
 import io.murmuration.core.model.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,12 +18,12 @@ import picocli.CommandLine.Option;
             "  murmuration timers retry --all --url http://10.0.0.1:7626",
             "  murmuration timers discard hold-17 --confirm shop --url http://10.0.0.1:7626"
         })
-public final class TimersCommand extends PendingCommand {
+public final class TimersCommand extends PendingCommand<TimerItem> {
     @Option(names = "--all", description = "Retries all timers that are set aside.")
     private boolean all;
 
     TimersCommand() {
-        super("timer");
+        super("timer", TimerItem.class, "ID TYPE DUE STATE DETAIL");
     }
 
     @Override
@@ -32,30 +32,24 @@ public final class TimersCommand extends PendingCommand {
     }
 
     @Override
-    List<String> header() {
-        return List.of("ID", "TYPE", "DUE", "STATE", "DETAIL");
-    }
-
-    @Override
-    List<String> row(JsonNode timer) {
-        String id = timer.path("id").asText();
+    List<String> row(TimerItem timer) {
+        String id = timer.id();
         List<String> detail = new ArrayList<>();
-        if (!timer.path("key").asText().equals(id)) {
-            detail.add("key " + Printable.quoted(timer.path("key").asText()));
+        if (!timer.key().equals(id)) {
+            detail.add("key " + Printable.quoted(timer.key()));
         }
-        if (timer.path("waitsFor").isTextual()) {
-            detail.add("waits for effect key "
-                    + Printable.quoted(timer.path("waitsFor").asText()));
+        if (timer.waitsFor() != null) {
+            detail.add("waits for effect key " + Printable.quoted(timer.waitsFor()));
         }
-        if (timer.path("error").isTextual()) {
-            detail.add("unreadable: " + timer.path("error").asText());
+        if (timer.error() != null) {
+            detail.add("unreadable: " + timer.error());
         }
-        long due = timer.path("dueInMillis").asLong();
+        long due = timer.dueInMillis();
         return List.of(
                 id,
-                timer.path("type").asText(),
+                timer.type(),
                 due < 0 ? time(-due) + " ago" : "in " + time(due),
-                timer.path("state").asText().toLowerCase(Locale.ROOT).replace('_', '-'),
+                timer.state().toLowerCase(Locale.ROOT).replace('_', '-'),
                 String.join("; ", detail));
     }
 

@@ -1,6 +1,7 @@
 package io.murmuration.tool.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Transferred;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -35,9 +36,8 @@ public final class TransferCommand extends RemoteCommand {
             body.put("to", to == null ? node : to);
         }
         Target target = locate(connection.open());
-        ObjectNode result = change(target.node(), target.path("transfer"), body);
-        output.line("%s leads group %s.", result.path("leader").asText(), target.group());
-        output.document(result);
+        Transferred result = change(target.node(), target.path("transfer"), body, Transferred.class);
+        output.line("%s leads group %s.", result.leader(), target.group());
         return ExitCodes.FINE;
     }
 }

@@ -1,8 +1,10 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.EntityTable;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.Verified;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServicePlacement;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
@@ -12,6 +14,7 @@ import io.murmuration.tool.client.RemoteCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,29 +50,24 @@ public final class VerifyCommand extends RemoteCommand {
 
     @Override
     public Integer call() {
-        if (service != null && group().isPresent()) {
-            throw CommandException.unusable("Pass either --service or --group.");
-        } else if (service != null && !isGroupName(service)) {
-            throw CommandException.unusable("The service name \"" + service
-                    + "\" is invalid; a name has 1 to 48 letters, digits, hyphens and underscores.");
-        }
+        checkService(service);
         List<NodeClient> nodes = connection.open();
-        ObjectNode result = service == null ? verify(locate(nodes)) : verifyService(nodes, service);
-        output.document(result);
-        return result.path("consistent").asBoolean() ? ExitCodes.FINE : ExitCodes.PROBLEM;
+        boolean consistent = service == null ? verify(locate(nodes), output::document) : verifyService(nodes, service);
+        return consistent ? ExitCodes.FINE : ExitCodes.PROBLEM;
     }
 
     /** Verifies one group at a time, to bound the load, and continues after one that fails. */
-    private ObjectNode verifyService(List<NodeClient> nodes, String name) {
+    private boolean verifyService(List<NodeClient> nodes, String name) {
         List<String> groups = firstAnswer(nodes, node -> groupsOf(node, name));
         ObjectNode all = Output.object().put("service", name);
         ArrayNode results = all.putArray("groups");
         List<String> failed = new ArrayList<>();
         for (String group : groups) {
             continueWith(group);
-            ObjectNode result;
             try {
-                result = verify(locate(nodes));
+                if (!verify(locate(nodes), results::add)) {
+                    failed.add(group);
+                }
             } catch (CommandException failure) {
                 if (isFinal(failure)) {
                     throw failure;
@@ -79,16 +77,10 @@ public final class VerifyCommand extends RemoteCommand {
                                 ? " List all nodes in --url, or add --discover."
                                 : "");
                 output.line("Group %s is not verified. %s", group, why);
-                result = Output.object()
-                        .put("group", group)
-                        .put("consistent", false)
-                        .put("why", why);
-            }
-            output.line("");
-            results.add(result);
-            if (!result.path("consistent").asBoolean()) {
+                results.addObject().put("group", group).put("consistent", false).put("why", why);
                 failed.add(group);
             }
+            output.line("");
         }
         output.line(
                 "Service %s: %d of %d groups are consistent.%s",
@@ -96,12 +88,14 @@ public final class VerifyCommand extends RemoteCommand {
                 groups.size() - failed.size(),
                 groups.size(),
                 failed.isEmpty() ? "" : " See above for " + String.join(", ", failed) + ".");
-        return all.put("consistent", failed.isEmpty());
+        output.document(all.put("consistent", failed.isEmpty()));
+        return failed.isEmpty();
     }
 
     private List<String> groupsOf(NodeClient node, String name) {
-        List<String> groups = new ArrayList<>(
-                node.get("services/" + name, statusTimeout()).path("shards").findValuesAsText("group"));
+        List<String> groups = new ArrayList<>();
+        ServicePlacement placement = node.get("services/" + name, ServicePlacement.class, statusTimeout());
+        placement.shards().forEach(shard -> groups.add(shard.group()));
         if (groups.isEmpty() || !groups.stream().allMatch(RemoteCommand::isGroupName)) {
             throw node.notAdminApi("unexpected JSON");
         }
@@ -109,36 +103,34 @@ public final class VerifyCommand extends RemoteCommand {
         return groups;
     }
 
-    private ObjectNode verify(Target target) {
-        JsonNode table = target.status().path("entities");
-        entities = Math.max(table.path("count").asLong(), table.path("bytes").asLong() / BYTES_PER_ENTITY);
-        ObjectNode result = run(target.node(), target.path("verify"), Output.object());
-        List<String> differing =
-                result.path("differing").valueStream().map(JsonNode::asText).toList();
-        List<List<String>> rows = new ArrayList<>(List.of(List.of("NODE", "RESULT", "HASH")));
-        result.path("hashes")
-                .forEachEntry((node, hash) ->
-                        rows.add(List.of(node, differing.contains(node) ? "DIFFERS" : "ok", hash.asText())));
-        result.path("unanswered")
-                .forEachEntry((node, why) -> rows.add(List.of(node, isBadIndex(why) ? "BAD INDEX" : "NO ANSWER", "-")));
-        output.table(rows);
-        result.path("unanswered").forEachEntry((node, why) -> output.line("%s: %s", node, why.asText()));
-        output.line(
-                "Group %s at index %d: %s",
-                target.group(), result.path("index").asLong(), verdict(result, target.group()));
-        return result;
+    /** Passes the node's JSON on, and returns whether the group is consistent. */
+    private boolean verify(Target target, Consumer<ObjectNode> json) {
+        EntityTable table = target.status().entities();
+        entities = table == null ? 0 : Math.max(table.count(), table.bytes() / BYTES_PER_ENTITY);
+        var response = run(target.node(), target.path("verify"), Output.object(), Verified.class);
+        Verified result = response.value();
+        List<String> differing = result.differing();
+        List<List<String>> rows = new ArrayList<>();
+        result.hashes()
+                .forEach((node, hash) -> rows.add(List.of(node, differing.contains(node) ? "DIFFERS" : "ok", hash)));
+        result.unanswered()
+                .forEach((node, why) -> rows.add(List.of(node, isBadIndex(why) ? "BAD INDEX" : "NO ANSWER", "-")));
+        output.table("NODE RESULT HASH", rows.stream());
+        result.unanswered().forEach((node, why) -> output.line("%s: %s", node, why));
+        output.line("Group %s at index %d: %s", target.group(), result.index(), verdict(result, target.group()));
+        json.accept(response.json());
+        return result.consistent();
     }
 
-    private static String verdict(ObjectNode result, String group) {
-        JsonNode differing = result.path("differing");
-        if (result.path("consistent").asBoolean()) {
+    private static String verdict(Verified result, String group) {
+        List<String> differing = result.differing();
+        if (result.consistent()) {
             return "all members have the same state.";
-        } else if (differing.isEmpty()
-                && result.path("unanswered").valueStream().anyMatch(VerifyCommand::isBadIndex)) {
+        } else if (differing.isEmpty() && result.unanswered().values().stream().anyMatch(VerifyCommand::isBadIndex)) {
             return "an index does not match its rows. If only some members report that, reseed them.";
         } else if (differing.isEmpty()) {
             return "not verified, because not all members answered.";
-        } else if (differing.size() == result.path("hashes").size()) {
+        } else if (differing.size() == result.hashes().size()) {
             return "the states of " + names(differing) + " differ, and none has a majority.";
         }
         return "the state of " + names(differing) + " differs from the majority's. Fix the cause, then run"
@@ -147,7 +139,7 @@ public final class VerifyCommand extends RemoteCommand {
                 + " the upgrade and verify again instead.";
     }
 
-    private static boolean isBadIndex(JsonNode why) {
-        return why.asText().startsWith(Refusals.INDEX_MISMATCH);
+    private static boolean isBadIndex(String why) {
+        return why.startsWith(Refusals.INDEX_MISMATCH);
     }
 }

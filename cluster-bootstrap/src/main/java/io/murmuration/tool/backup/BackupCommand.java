@@ -46,13 +46,8 @@ public final class BackupCommand extends BackupTaker {
     @Override
     void taken(BackupInfo info, List<String> warnings) {
         output.line("Wrote %s: group %s at index %d, %,d bytes.", out, info.group(), info.index(), info.bytes());
-        ObjectNode result = Output.object()
-                .put("file", out.toString())
-                .put("group", info.group())
-                .put("groupId", info.groupId())
-                .put("index", info.index())
-                .put("taken", info.taken().toString())
-                .put("bytes", info.bytes());
+        ObjectNode result = Output.object().put("file", out.toString());
+        BackupManifest.put(result, info);
         warnings.forEach(result.putArray("warnings")::add);
         warnings.forEach(warning -> output.progress("Warning: " + warning));
         output.document(result);

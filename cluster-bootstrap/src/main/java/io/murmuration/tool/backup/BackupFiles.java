@@ -1,11 +1,10 @@
 package io.murmuration.tool.backup;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
 import io.murmuration.actor.format.BackupFormat;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.BackupTaken;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
-import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
 import io.murmuration.tool.client.RemoteCommand;
@@ -33,16 +32,16 @@ public final class BackupFiles {
      */
     static BackupInfo download(
             RemoteCommand.Target source,
-            ObjectNode taken,
+            BackupTaken taken,
             Path file,
             Duration timeout,
             LongConsumer progress,
             ByteProgress checked)
             throws IOException {
-        long bytes = taken.path("bytes").asLong();
+        long bytes = taken.bytes();
         try {
             source.node()
-                    .download("backups/" + RemoteCommand.id(source.node(), taken, "backup"), file, timeout, progress);
+                    .download("backups/" + RemoteCommand.id(source.node(), taken.backup()), file, timeout, progress);
         } catch (CommandException failure) {
             if (Files.getFileStore(file).getUsableSpace() < bytes - Files.size(file)) {
                 throw new IOException("it has " + bytes + " bytes, and the disk is too full", failure);
@@ -53,13 +52,11 @@ public final class BackupFiles {
         try {
             info = BackupFormat.read(
                     file, checked.counting("Checking group " + source.group(), bytes, OutputStream.nullOutputStream()));
-            if (!info.group().equals(source.group())
-                    || info.index() != taken.path("index").asLong()) {
+            if (!info.group().equals(source.group()) || info.index() != taken.index()) {
                 throw new IOException("It is not the backup that was requested.");
             }
         } catch (IOException corrupt) {
-            throw new CommandException(
-                    ExitCodes.PROBLEM, "corrupt", "The download is not a valid backup. " + corrupt.getMessage());
+            throw CommandException.problem("corrupt", "The download is not a valid backup. " + corrupt.getMessage());
         }
         force(file);
         return info;

@@ -70,13 +70,13 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
                 .put("shards", shards())
                 .put("replicationFactor", replicationFactor);
         ArrayNode array = json.putArray("groups");
-        groups.forEach(info -> array.addObject()
-                .put("group", info.group())
-                .put("groupId", info.groupId())
-                .put("index", info.index())
-                .put("taken", info.taken().toString())
-                .put("bytes", info.bytes()));
+        groups.forEach(info -> put(array.addObject(), info));
         return json;
+    }
+
+    static void put(ObjectNode json, BackupInfo info) {
+        json.put("group", info.group()).put("groupId", info.groupId()).put("index", info.index());
+        json.put("taken", info.taken().toString()).put("bytes", info.bytes());
     }
 
     /** Fails with a message for the operator. */

@@ -1,9 +1,9 @@
 package io.murmuration.tool.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.BackupTaken;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.LocalService;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServiceList;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -60,12 +61,8 @@ public abstract class BackupTaker extends RemoteCommand {
 
     /** Writes the backup of a group to a file, or that of a service to a directory. */
     protected final void takeInto(Path out) {
-        if (service != null && group().isPresent()) {
-            throw CommandException.unusable("Pass either --service or --group.");
-        } else if (service != null && !isGroupName(service)) {
-            throw CommandException.unusable("The service name \"" + service
-                    + "\" is invalid; a name has 1 to 48 letters, digits, hyphens and underscores.");
-        } else if (lease.compareTo(LEASE_MIN) < 0) {
+        checkService(service);
+        if (lease.compareTo(LEASE_MIN) < 0) {
             throw CommandException.unusable("--lease is " + lease.toMillis() + "ms; it must be at least 1s.");
         }
         List<NodeClient> nodes = connection.open();
@@ -86,40 +83,37 @@ public abstract class BackupTaker extends RemoteCommand {
     /** Returns null if the first node that answers runs no sharded service. */
     private @Nullable String onlyService(List<NodeClient> nodes) {
         for (NodeClient node : nodes) {
-            JsonNode services = services(node);
-            if (services.isArray() && services.isEmpty()) {
+            ServiceList list = services(node).orElse(null);
+            if (list != null && list.services().isEmpty()) {
                 return null;
-            } else if (services.isArray()) {
-                Set<String> own = Set.copyOf(groupsOf(services.get(0)));
-                if (services.size() == 1
-                        && isGroupName(services.get(0).path("service").asText())
-                        && report(node, false, statusTimeout())
-                                .path("groups")
-                                .valueStream()
-                                .allMatch(
-                                        each -> own.contains(each.path("group").asText()))) {
-                    return services.get(0).path("service").asText();
+            } else if (list != null) {
+                LocalService first = list.services().get(0);
+                Set<String> own = Set.copyOf(groupsOf(first));
+                if (list.services().size() == 1
+                        && isGroupName(first.service())
+                        && statuses(node).value().groups().stream().allMatch(each -> own.contains(each.group()))) {
+                    return first.service();
                 }
                 throw CommandException.unusable(node.url() + " runs more than one service or group. Choose a sharded"
-                        + " service (" + String.join(", ", services.findValuesAsText("service"))
+                        + " service (" + String.join(", ", list.names())
                         + ") with --service, or another group with --group.");
             }
         }
         return null;
     }
 
-    /** Returns a missing node after a failure, which includes a build without sharding. Later requests report it. */
-    private JsonNode services(NodeClient node) {
+    /** Empty after a failure, which includes a build without sharding. Later requests report it. */
+    private Optional<ServiceList> services(NodeClient node) {
         try {
-            return node.get("services", statusTimeout()).path("services");
+            return Optional.of(node.get("services", ServiceList.class, statusTimeout()));
         } catch (CommandException failure) {
-            return MissingNode.getInstance();
+            return Optional.empty();
         }
     }
 
-    private static List<String> groupsOf(JsonNode service) {
-        int shards = Math.min(service.path("shards").asInt(), ShardedGroup.SHARDS_MAX);
-        return BackupManifest.groupNames(service.path("service").asText(), shards);
+    private static List<String> groupsOf(LocalService service) {
+        int shards = Math.min(service.shards(), ShardedGroup.SHARDS_MAX);
+        return BackupManifest.groupNames(service.service(), shards);
     }
 
     private void backUpService(List<NodeClient> nodes, String name, Path out) throws IOException {
@@ -162,10 +156,10 @@ public abstract class BackupTaker extends RemoteCommand {
     }
 
     private List<String> warnings(Target target) {
-        return services(target.node())
-                .valueStream()
+        return services(target.node()).stream()
+                .flatMap(list -> list.services().stream())
                 .filter(each -> groupsOf(each).contains(target.group()))
-                .map(each -> each.path("service").asText())
+                .map(LocalService::service)
                 .map(name -> "Group " + target.group() + " is part of the sharded service " + name + ". Backups of"
                         + " single groups are not a consistent cut, so restoring them can lose or repeat commands"
                         + " between shards. Use --service " + name + ".")
@@ -185,8 +179,9 @@ public abstract class BackupTaker extends RemoteCommand {
     }
 
     private BackupInfo fetch(Target target, Path partial) throws IOException {
-        ObjectNode taken = run(target.node(), target.path("backup"), Output.object());
-        long bytes = taken.path("bytes").asLong();
+        BackupTaken taken = run(target.node(), target.path("backup"), Output.object(), BackupTaken.class)
+                .value();
+        long bytes = taken.bytes();
         try {
             return BackupFiles.download(
                     target,

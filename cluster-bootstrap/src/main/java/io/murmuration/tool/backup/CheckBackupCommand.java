@@ -74,11 +74,7 @@ public final class CheckBackupCommand implements Callable<Integer> {
     private String checkGroup(Path file, ObjectNode json) throws IOException {
         BackupSource backup = BackupSource.check(file, progress);
         BackupInfo info = backup.info();
-        json.put("group", info.group())
-                .put("groupId", info.groupId())
-                .put("index", info.index())
-                .put("taken", info.taken().toString())
-                .put("bytes", info.bytes());
+        BackupManifest.put(json, info);
         TablePrefix table = backup.table();
         if (table == null) {
             return BackupSource.describe(info);

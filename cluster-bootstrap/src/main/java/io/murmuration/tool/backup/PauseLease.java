@@ -1,6 +1,7 @@
 package io.murmuration.tool.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.Resumed;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -60,13 +61,10 @@ final class PauseLease {
 
     /** Ends the pause through any node, and fails unless it was unbroken. */
     void resumeUnbroken() {
-        ObjectNode result = RemoteCommand.firstAnswer(nodes, this::resume);
-        if (!result.path("unbroken").asBoolean()) {
-            throw new CommandException(
-                    ExitCodes.PROBLEM,
-                    "pause_broken",
-                    "The shards' backups are not a consistent cut. "
-                            + result.path("why").asText());
+        Resumed result = RemoteCommand.firstAnswer(nodes, this::resume);
+        if (!result.unbroken()) {
+            throw CommandException.problem(
+                    "pause_broken", "The shards' backups are not a consistent cut. " + result.why());
         }
     }
 
@@ -87,8 +85,9 @@ final class PauseLease {
         return " Shards that are still paused resume by themselves within " + lease.toSeconds() + " s.";
     }
 
-    private ObjectNode resume(NodeClient node) {
-        return TimedRequest.run(node, "services/" + service + "/resume", body(), RESUME_TIMEOUT, () -> {});
+    private Resumed resume(NodeClient node) {
+        ObjectNode json = TimedRequest.run(node, "services/" + service + "/resume", body(), RESUME_TIMEOUT, () -> {});
+        return node.read(json, Resumed.class).value();
     }
 
     private ObjectNode body() {

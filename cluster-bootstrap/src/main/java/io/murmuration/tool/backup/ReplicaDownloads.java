@@ -1,14 +1,16 @@
 package io.murmuration.tool.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
 import io.murmuration.ReplicaRole;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.BackupTaken;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeHealth;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
-import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
+import io.murmuration.tool.client.NodeClient.Response;
 import io.murmuration.tool.client.RemoteCommand;
 import io.murmuration.tool.client.RemoteCommand.Target;
 import io.murmuration.tool.client.TimedRequest;
@@ -53,19 +55,17 @@ final class ReplicaDownloads {
     private static Survey survey(List<NodeClient> nodes, Set<String> groups) {
         Survey survey = new Survey(new HashMap<>(), new ArrayList<>());
         for (NodeClient node : nodes) {
-            JsonNode statuses;
+            Response<NodeHealth<GroupStatus>> statuses;
             try {
-                statuses = node.get("groups", RemoteCommand.STATUS_TIMEOUT).path("groups");
+                statuses = node.read(
+                        node.get("groups", RemoteCommand.STATUS_TIMEOUT), NodeHealth.class, GroupStatus.class);
             } catch (CommandException failure) {
                 survey.failures().add(failure.getMessage());
                 continue;
             }
-            for (JsonNode status : statuses) {
-                if (status instanceof ObjectNode object
-                        && groups.contains(status.path("group").asText())) {
-                    add(survey, new Target(node, object));
-                }
-            }
+            statuses.value().groups().stream()
+                    .filter(status -> groups.contains(status.group()))
+                    .forEach(status -> add(survey, new Target(node, status)));
         }
         return survey;
     }
@@ -75,7 +75,7 @@ final class ReplicaDownloads {
         for (Target other : replicas) {
             if (replica.participates()
                     && other.participates()
-                    && !replica.status().path("groupId").equals(other.status().path("groupId"))) {
+                    && !replica.status().groupId().equals(other.status().groupId())) {
                 throw CommandException.unusable(
                         other.node().url() + " and " + replica.node().url() + " run different groups named "
                                 + replica.group() + ". List the nodes of one cluster only.");
@@ -145,8 +145,7 @@ final class ReplicaDownloads {
         return used.replicas().getOrDefault(group, List.of()).stream()
                 .filter(Target::participates)
                 .sorted(Comparator.<Target>comparingInt(replica -> busy.getOrDefault(replica.node(), 0))
-                        .thenComparing(replica ->
-                                ReplicaRole.of(replica.status().path("role").asText()) != ReplicaRole.FOLLOWER))
+                        .thenComparing(replica -> replica.status().replicaRole() != ReplicaRole.FOLLOWER))
                 .toList();
     }
 
@@ -158,7 +157,7 @@ final class ReplicaDownloads {
                     node, replica.path("backup"), Output.object(), remaining.get(), () -> requireLeader(replica));
             BackupInfo info = BackupFiles.download(
                     replica,
-                    taken,
+                    node.read(taken, BackupTaken.class).value(),
                     directory.newFile(replica.group()),
                     remaining.get(),
                     size -> received.put(replica.group(), size),
@@ -173,13 +172,12 @@ final class ReplicaDownloads {
 
     /** A replica that is removed or cut off meanwhile would wait for the whole timeout. One that encodes may stall. */
     private static void requireLeader(Target replica) {
-        ObjectNode status = replica.node().get("groups/" + replica.group(), RemoteCommand.STATUS_TIMEOUT);
-        ReplicaRole role = ReplicaRole.of(status.path("role").asText());
-        if (role != ReplicaRole.STALLED && (status.path("leader").isNull() || role == ReplicaRole.LEARNER)) {
-            throw new CommandException(
-                    ExitCodes.PROBLEM,
-                    "no_leader",
-                    replica.node().url() + ": the replica was removed, or has lost its leader.");
+        GroupStatus status =
+                replica.node().get("groups/" + replica.group(), GroupStatus.class, RemoteCommand.STATUS_TIMEOUT);
+        ReplicaRole role = status.replicaRole();
+        if (role != ReplicaRole.STALLED && (status.leader() == null || role == ReplicaRole.LEARNER)) {
+            throw CommandException.problem(
+                    "no_leader", replica.node().url() + ": the replica was removed, or has lost its leader.");
         }
     }
 
@@ -191,14 +189,12 @@ final class ReplicaDownloads {
 
     private CommandException failed(String group, List<CommandException> failures) {
         if (failures.isEmpty()) {
-            return new CommandException(
-                    ExitCodes.PROBLEM,
+            return CommandException.problem(
                     "unavailable",
                     "None of the listed nodes has a healthy replica of " + group + "." + failures()
                             + " List all nodes in --url or add --discover, and check them with murmuration explain.");
         }
         CommandException all = RemoteCommand.combined(failures);
-        return new CommandException(
-                all.exitCode(), all.code(), "Group " + group + " could not be backed up. " + all.getMessage());
+        return all.withMessage("Group " + group + " could not be backed up. " + all.getMessage());
     }
 }

@@ -1,11 +1,10 @@
 package io.murmuration.tool.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
+import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServicePlacement;
 import io.murmuration.tool.cli.CommandException;
-import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.client.NodeClient;
+import io.murmuration.tool.client.NodeClient.Response;
 import io.murmuration.tool.client.RemoteCommand;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,8 +36,6 @@ final class ServiceBackup {
     private final Duration lease;
     private volatile boolean canceled;
 
-    private record Described(NodeClient node, ObjectNode placement) {}
-
     ServiceBackup(BackupTaker command, List<NodeClient> nodes, String service, Duration lease) {
         this.command = command;
         this.nodes = nodes;
@@ -52,12 +49,12 @@ final class ServiceBackup {
     }
 
     BackupManifest writeTo(Path out) throws IOException {
-        Described described = RemoteCommand.firstAnswer(nodes, this::describe);
-        int shards = described.placement().path("shards").size();
+        Response<ServicePlacement> described = RemoteCommand.firstAnswer(nodes, this::describe);
+        int shards = described.value().shards().size();
         List<String> groups = BackupManifest.groupNames(service, shards);
         try (BackupDirectory directory = BackupDirectory.open(out, service)) {
             ReplicaDownloads downloads = new ReplicaDownloads(nodes, groups, this::remaining);
-            requireCovered(downloads, described.placement(), groups);
+            requireCovered(downloads, described.value(), groups);
             // The map is not part of the cut, because a restore uses only its identity.
             BackupInfo map = downloads.download(groups.get(shards), directory);
             PauseLease pause = new PauseLease(described.node(), nodes, service, lease);
@@ -67,7 +64,7 @@ final class ServiceBackup {
                 pause.pause(this::requireRunning);
                 infos = downloadAll(groups.subList(0, shards), downloads, directory, pause);
             } catch (CommandException failure) {
-                throw new CommandException(failure.exitCode(), failure.code(), failure.getMessage() + pause.abandon());
+                throw failure.withMessage(failure.getMessage() + pause.abandon());
             } catch (IOException | RuntimeException failure) {
                 String unused = pause.abandon();
                 throw failure;
@@ -75,10 +72,7 @@ final class ServiceBackup {
             pause.resumeUnbroken();
             infos.add(map);
             BackupManifest manifest = new BackupManifest(
-                    directory.id(),
-                    service,
-                    described.placement().path("replicationFactor").asInt(),
-                    infos);
+                    directory.id(), service, described.value().replicationFactor(), infos);
             directory.complete(manifest);
             if (command.keeps()) {
                 downloads.reportStored(infos, command.output);
@@ -87,30 +81,25 @@ final class ServiceBackup {
         }
     }
 
-    private Described describe(NodeClient node) {
-        ObjectNode placement = node.get("services/" + service, RemoteCommand.STATUS_TIMEOUT);
-        if (placement.path("shards").isEmpty()
-                || placement
-                        .path("shards")
-                        .valueStream()
-                        .anyMatch(shard -> shard.path("voters").isEmpty())) {
-            throw new CommandException(
-                    ExitCodes.PROBLEM,
+    private Response<ServicePlacement> describe(NodeClient node) {
+        var response = node.read(node.get("services/" + service, RemoteCommand.STATUS_TIMEOUT), ServicePlacement.class);
+        List<ServicePlacement.Shard> shards = response.value().shards();
+        if (shards.isEmpty() || shards.stream().anyMatch(shard -> shard.voters().isEmpty())) {
+            throw CommandException.problem(
                     "unavailable",
                     "Not all shards of " + service + " have started. See murmuration shards, and retry.");
         }
-        return new Described(node, placement);
+        return response;
     }
 
     /** Fails before anything is paused. */
-    private static void requireCovered(ReplicaDownloads downloads, ObjectNode placement, List<String> groups) {
+    private static void requireCovered(ReplicaDownloads downloads, ServicePlacement placement, List<String> groups) {
         for (int i = 0; i < groups.size(); i++) {
             if (!downloads.covers(groups.get(i))) {
-                JsonNode voters = i == groups.size() - 1
-                        ? placement.path("placementVoters")
-                        : placement.path("shards").path(i).path("voters");
-                throw new CommandException(
-                        ExitCodes.UNUSABLE,
+                List<String> voters = i == groups.size() - 1
+                        ? placement.placementVoters()
+                        : placement.shards().get(i).voters();
+                throw CommandException.unknown(
                         "unknown_group",
                         "Group " + groups.get(i) + " has its replicas on " + RemoteCommand.names(voters)
                                 + ", and none of them answers at a known URL." + downloads.failures()
@@ -171,8 +160,7 @@ final class ServiceBackup {
         if (canceled) {
             throw interrupted();
         } else if (remaining().isNegative()) {
-            throw new CommandException(
-                    ExitCodes.PROBLEM,
+            throw CommandException.problem(
                     "timeout",
                     "The backup has not finished within " + command.timeout().toSeconds() + " s. Check the shards with"
                             + " murmuration shards, or pass a longer --timeout.");
@@ -180,7 +168,7 @@ final class ServiceBackup {
     }
 
     private static CommandException interrupted() {
-        return new CommandException(ExitCodes.PROBLEM, "interrupted", "The command was interrupted.");
+        return CommandException.problem("interrupted", "The command was interrupted.");
     }
 
     private Duration remaining() {

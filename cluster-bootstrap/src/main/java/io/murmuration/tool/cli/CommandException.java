@@ -23,6 +23,19 @@ public final class CommandException extends RuntimeException {
         return new CommandException(ExitCodes.UNUSABLE, "unusable", message);
     }
 
+    /** Like {@link #unusable(String)}, but another node, or a later attempt, may accept the same arguments. */
+    public static CommandException unknown(String code, String message) {
+        return new CommandException(ExitCodes.UNUSABLE, code, message);
+    }
+
+    public static CommandException problem(String code, String message) {
+        return new CommandException(ExitCodes.PROBLEM, code, message);
+    }
+
+    public CommandException withMessage(String message) {
+        return new CommandException(exitCode, code, message);
+    }
+
     public int exitCode() {
         return exitCode;
     }

@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.core.model.text.Printable;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -33,6 +36,18 @@ public final class Output {
         if (!json) {
             spec.commandLine().getOut().println(printable(String.format(Locale.ROOT, format, values)));
         }
+    }
+
+    /** A row of a table, with a hyphen for each value that is null or empty. */
+    public static List<String> row(@Nullable Object... values) {
+        return Arrays.stream(values)
+                .map(value -> value == null || "".equals(value) ? "-" : value.toString())
+                .toList();
+    }
+
+    /** Prints a table below headings that are separated by spaces. */
+    public void table(String headings, Stream<List<String>> rows) {
+        table(Stream.concat(Stream.of(List.of(headings.split(" "))), rows).toList());
     }
 
     /** Prints rows of equal length in aligned columns. Does nothing with {@code --json}. */

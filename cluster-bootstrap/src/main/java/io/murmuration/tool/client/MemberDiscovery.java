@@ -1,9 +1,8 @@
 package io.murmuration.tool.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeList;
 import io.murmuration.tool.cli.CommandException;
-import io.murmuration.tool.cli.ExitCodes;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The listed nodes, followed by the other members that they name. */
 public final class MemberDiscovery {
@@ -23,16 +23,16 @@ public final class MemberDiscovery {
     private static final String UNNAMED = "";
 
     private final Map<NodeClient, String> names = new LinkedHashMap<>();
-    private final Map<NodeClient, ObjectNode> answers = new LinkedHashMap<>();
+    private final Map<NodeClient, NodeList> answers = new LinkedHashMap<>();
 
     /** Asks each listed node, and fails only if none answers. */
     public MemberDiscovery(List<NodeClient> listed) {
         List<CommandException> failures = new ArrayList<>();
         for (NodeClient node : listed) {
             try {
-                ObjectNode answer = ask(node);
+                NodeList answer = ask(node);
                 answers.put(node, answer);
-                names.put(node, answer.path("node").asText());
+                names.put(node, answer.node());
             } catch (CommandException failure) {
                 failures.add(failure);
                 names.put(node, UNNAMED);
@@ -46,17 +46,11 @@ public final class MemberDiscovery {
         addOthers(false);
     }
 
-    /** Returns the node and all others, or fails as {@link #all} does. */
-    public static List<NodeClient> from(NodeClient first) {
-        return new MemberDiscovery(List.of(first)).all();
-    }
-
     /** Fails if the list may be incomplete, so that no command judges only a part. */
-    List<NodeClient> all() {
+    public List<NodeClient> all() {
         Optional<String> gap = gap();
         if (gap.isPresent()) {
-            throw new CommandException(
-                    ExitCodes.PROBLEM,
+            throw CommandException.problem(
                     "placement_unavailable",
                     "Not all nodes can be found, so list them in --url, without --discover. " + gap.get());
         }
@@ -76,9 +70,7 @@ public final class MemberDiscovery {
         Set<String> members = new HashSet<>();
         names.forEach((node, name) -> status(node, group).ifPresent(status -> {
             members.addAll(List.of(name, UNNAMED));
-            for (String field : List.of("members", "outgoing", "learners")) {
-                status.path(field).forEach(member -> members.add(member.asText()));
-            }
+            Stream.of(status.members(), status.outgoing(), status.learners()).forEach(members::addAll);
         }));
         return members.isEmpty()
                 ? known()
@@ -87,9 +79,9 @@ public final class MemberDiscovery {
                         .toList();
     }
 
-    private static Optional<ObjectNode> status(NodeClient node, String group) {
+    private static Optional<GroupStatus> status(NodeClient node, String group) {
         try {
-            return Optional.of(node.get("groups/" + group, RemoteCommand.STATUS_TIMEOUT));
+            return Optional.of(node.get("groups/" + group, GroupStatus.class, RemoteCommand.STATUS_TIMEOUT));
         } catch (CommandException absentOrDown) {
             return Optional.empty();
         }
@@ -97,34 +89,27 @@ public final class MemberDiscovery {
 
     private Optional<String> gap() {
         List<String> reasons = answers.values().stream()
-                .filter(answer -> answer.path("why").isTextual())
-                .map(answer -> answer.path("why").asText())
+                .flatMap(answer -> Stream.ofNullable(answer.why()))
                 .toList();
         return reasons.size() == answers.size() ? Optional.of(reasons.get(0)) : Optional.empty();
     }
 
-    private static ObjectNode ask(NodeClient node) {
+    private static NodeList ask(NodeClient node) {
         try {
-            ObjectNode answer = node.get("nodes", RemoteCommand.STATUS_TIMEOUT);
-            if (!answer.path("others").isArray()) {
-                throw node.notAdminApi("unexpected JSON");
-            }
-            return answer;
+            return node.get("nodes", NodeList.class, RemoteCommand.STATUS_TIMEOUT);
         } catch (CommandException failure) {
             if (!failure.code().equals("unreachable")) {
                 throw failure;
             }
-            throw new CommandException(
-                    failure.exitCode(),
-                    failure.code(),
+            throw failure.withMessage(
                     failure.getMessage() + " Finding the members needs a running node of 0.3.0 or later in --url.");
         }
     }
 
     private void addOthers(boolean withUrl) {
-        answers.forEach((source, answer) -> answer.path("others").forEach(other -> {
-            String name = other.path("node").asText();
-            if (other.path("url").isTextual() == withUrl && !names.containsValue(name)) {
+        answers.forEach((source, answer) -> answer.others().forEach(other -> {
+            String name = other.node();
+            if ((other.url() != null) == withUrl && !names.containsValue(name)) {
                 NodeClient found = client(source, other);
                 NodeClient client = names.keySet().stream()
                         .filter(listed -> UNNAMED.equals(names.get(listed))
@@ -136,30 +121,26 @@ public final class MemberDiscovery {
         }));
     }
 
-    private static NodeClient client(NodeClient source, JsonNode other) {
-        String name = other.path("node").asText();
-        if (!other.path("url").isTextual()) {
+    private static NodeClient client(NodeClient source, NodeList.Other other) {
+        String name = other.node();
+        if (other.url() == null) {
             return source.unreachableMember(
                     name, source.url() + " does not know this member's URL; it is down, cut off, or has no admin API");
         }
         URI given = URI.create(source.url());
-        String announced = other.path("url").asText();
-        // The credentials must reach neither a weaker connection nor some process on the operator's own machine.
-        return parse(announced)
-                .filter(url -> url.getScheme().equals(given.getScheme()) && (!isLoopback(url) || isLoopback(given)))
-                .map(url -> source.member(name, url))
-                .orElseGet(() -> source.unreachableMember(
-                        name,
-                        "it announces " + announced + ", which cannot be used beside " + given
-                                + "; list the nodes in --url"));
-    }
-
-    private static Optional<URI> parse(String announced) {
+        String announced = other.url();
         try {
-            return Optional.of(Connection.parse(announced));
+            URI url = Connection.parse(announced);
+            // The credentials must reach neither a weaker connection nor some process on the operator's own machine.
+            if (url.getScheme().equals(given.getScheme()) && (!isLoopback(url) || isLoopback(given))) {
+                return source.member(name, url);
+            }
         } catch (CommandException malformed) {
-            return Optional.empty();
+            // Reported like any other URL that cannot be used.
         }
+        return source.unreachableMember(
+                name,
+                "it announces " + announced + ", which cannot be used beside " + given + "; list the nodes in --url");
     }
 
     private static boolean isLoopback(URI url) {

@@ -5,6 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.AdminJson;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.ApiError;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeName;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -52,6 +55,9 @@ public final class NodeClient {
     /** The node that must be found at the URL before credentials go there, or null. */
     private volatile @Nullable String expected;
 
+    /** A node's response. {@code --json} prints the JSON, which also has the fields that this release does not know. */
+    public record Response<T>(NodeClient node, ObjectNode json, T value) {}
+
     public NodeClient(HttpClient http, URI url, @Nullable String token) {
         this(http, url, token, null);
     }
@@ -85,6 +91,26 @@ public final class NodeClient {
     /** The path is relative to {@code /murmuration/}. */
     public ObjectNode get(String path, Duration timeout) {
         return exchange(request(path).build(), timeout);
+    }
+
+    public <T> T get(String path, Class<T> type, Duration timeout) {
+        return read(get(path, timeout), type).value();
+    }
+
+    /** Reads a response of this node as a record with these type arguments. */
+    public <T> Response<T> read(ObjectNode json, Class<? super T> type, Class<?>... arguments) {
+        try {
+            return new Response<>(this, json, AdminJson.read(json, type, arguments));
+        } catch (IOException unexpected) {
+            throw notAdminApi("unexpected JSON: " + unexpected.getMessage());
+        }
+    }
+
+    /** Checks a name from a response, because it becomes part of a URL. */
+    public void requireName(String name) {
+        if (!RemoteCommand.isGroupName(name)) {
+            throw notAdminApi("unexpected JSON");
+        }
     }
 
     public ObjectNode post(String path, ObjectNode body, Duration timeout) {
@@ -130,8 +156,9 @@ public final class NodeClient {
     private void requireExpectedNode() {
         String name = expected;
         if (name != null) {
-            ObjectNode found = new NodeClient(http, url, null).get("services", RemoteCommand.STATUS_TIMEOUT);
-            if (!found.path("node").asText().equals(name)) {
+            NodeName found =
+                    new NodeClient(http, url, null).get("services", NodeName.class, RemoteCommand.STATUS_TIMEOUT);
+            if (!found.node().equals(name)) {
                 throw unreachable(
                         name + " announces this URL, but another node answers there; list the nodes in --url");
             }
@@ -228,19 +255,23 @@ public final class NodeClient {
     }
 
     private CommandException error(int status, JsonNode body) {
-        String message = body.path("error").asText("HTTP " + status + ".");
-        if (status == 401 || status == 403) {
-            return new CommandException(ExitCodes.UNAUTHORIZED, "unauthorized", url + ": " + message);
+        ApiError error;
+        try {
+            error = AdminJson.read(body instanceof ObjectNode json ? json : Output.object(), ApiError.class);
+        } catch (IOException foreign) {
+            error = new ApiError("HTTP " + status + ".", null);
         }
-        if (!body.path("error").isTextual() || !body.path("code").isTextual() || status < 400) {
+        String code = error.code();
+        if (status == 401 || status == 403) {
+            return new CommandException(ExitCodes.UNAUTHORIZED, "unauthorized", url + ": " + error.error());
+        } else if (code == null || status < 400) {
             return notAdminApi("HTTP " + status);
         }
-        String code = body.path("code").textValue();
         int exitCode = switch (code) {
             case "bad_request", "unknown_group", "unknown_service", "unknown_route" -> ExitCodes.UNUSABLE;
             case "outcome_unknown", "unknown_operation" -> ExitCodes.UNKNOWN_OUTCOME;
             default -> ExitCodes.PROBLEM;
         };
-        return new CommandException(exitCode, code, message);
+        return new CommandException(exitCode, code, error.error());
     }
 }

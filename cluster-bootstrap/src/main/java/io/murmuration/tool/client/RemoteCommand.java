@@ -1,10 +1,15 @@
 package io.murmuration.tool.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupExplanation;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
+import io.murmuration.bootstrap.admin.json.GroupDocuments.ReplicaHealth;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeHealth;
+import io.murmuration.bootstrap.admin.json.NodeDocuments.RequestState;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.client.NodeClient.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,20 +59,18 @@ public abstract class RemoteCommand implements Callable<Integer> {
     private Duration lastProgressAt = Duration.ZERO;
 
     /** A node with a replica of the group, and that replica's status. */
-    public record Target(NodeClient node, ObjectNode status) {
+    public record Target(NodeClient node, GroupStatus status) {
         public String group() {
-            return status.path("group").asText();
+            return status.group();
         }
 
         public long term() {
-            return status.path("term").asLong();
+            return status.term();
         }
 
         /** A replica that is moving, or that of a placement group without a quorum, counts as healthy but does not. */
         public boolean participates() {
-            return status.path("healthy").asBoolean()
-                    && !status.path("why").isTextual()
-                    && !status.path("leader").isNull();
+            return status.healthy() && status.why() == null && status.leader() != null;
         }
 
         public String path(String action) {
@@ -110,6 +113,16 @@ public abstract class RemoteCommand implements Callable<Integer> {
         return Optional.ofNullable(group);
     }
 
+    /** Checks the value of a command's {@code --service}. */
+    protected final void checkService(@Nullable String service) {
+        if (service != null && group().isPresent()) {
+            throw CommandException.unusable("Pass either --service or --group.");
+        } else if (service != null && !isGroupName(service)) {
+            throw CommandException.unusable("The service name \"" + service
+                    + "\" is invalid; a name has 1 to 48 letters, digits, hyphens and underscores.");
+        }
+    }
+
     /** Turns to one group of a service, which gets the whole timeout. */
     protected final void continueWith(String name) {
         group = name;
@@ -124,27 +137,27 @@ public abstract class RemoteCommand implements Callable<Integer> {
     /**
      * Fetches a node's report on the group of {@code --group}, or on all its groups.
      *
-     * @param explain whether to fetch explanations instead of statuses
+     * @param type whether to fetch statuses or explanations
      */
-    public final ObjectNode report(NodeClient node, boolean explain, Duration limit) {
-        ObjectNode report;
+    public final <G extends ReplicaHealth> Response<NodeHealth<G>> report(
+            NodeClient node, Class<G> type, Duration limit) {
+        boolean explain = type == GroupExplanation.class;
+        ObjectNode json;
         if (group().isPresent()) {
             ObjectNode one = node.get("groups/" + group + (explain ? "/explain" : ""), limit);
-            report = Output.object()
-                    .put("node", one.path("node").asText())
-                    .put("healthy", one.path("healthy").asBoolean())
-                    .putNull("why");
-            report.putArray("groups").add(one);
+            G replica = node.read(one, type).value();
+            json = Output.object().put("node", replica.node()).put("healthy", replica.healthy());
+            json.putNull("why").putArray("groups").add(one);
         } else {
-            report = node.get(explain ? "explain" : "groups", limit);
+            json = node.get(explain ? "explain" : "groups", limit);
         }
-        JsonNode groups = report.path("groups");
-        if (!groups.isArray()
-                || !groups.valueStream()
-                        .allMatch(each -> isGroupName(each.path("group").asText()))) {
-            throw node.notAdminApi("unexpected JSON");
-        }
+        Response<NodeHealth<G>> report = node.read(json, NodeHealth.class, type);
+        report.value().groups().forEach(each -> node.requireName(each.group()));
         return report;
+    }
+
+    public final Response<NodeHealth<GroupStatus>> statuses(NodeClient node) {
+        return report(node, GroupStatus.class, statusTimeout());
     }
 
     /** The node of a command that acts on one node, which must never fall back to another. */
@@ -169,7 +182,7 @@ public abstract class RemoteCommand implements Callable<Integer> {
         Target fallback = null;
         for (NodeClient node : nodes) {
             try {
-                Target target = new Target(node, onlyGroup(report(node, false, statusTimeout())));
+                Target target = new Target(node, onlyGroup(statuses(node).value()));
                 if (target.participates()) {
                     return target;
                 }
@@ -209,22 +222,22 @@ public abstract class RemoteCommand implements Callable<Integer> {
         return Collections.min(List.of(timeout(), STATUS_TIMEOUT));
     }
 
-    private static ObjectNode onlyGroup(ObjectNode report) {
-        JsonNode groups = report.path("groups");
-        String node = report.path("node").asText();
+    private static GroupStatus onlyGroup(NodeHealth<GroupStatus> report) {
+        List<GroupStatus> groups = report.groups();
+        String node = report.node();
         if (groups.isEmpty()) {
-            throw new CommandException(
-                    ExitCodes.UNUSABLE, "unknown_group", "Node " + node + " runs no replica. Name a member in --url.");
+            throw CommandException.unknown(
+                    "unknown_group", "Node " + node + " runs no replica. Name a member in --url.");
         } else if (groups.size() > 1) {
-            List<String> names = groups.valueStream()
+            List<String> names = groups.stream()
                     .limit(NAMES_SHOWN_MAX)
-                    .map(each -> each.path("group").asText())
+                    .map(GroupStatus::group)
                     .toList();
             throw CommandException.unusable("Node " + node + " has " + groups.size() + " groups ("
                     + String.join(", ", names) + (groups.size() > names.size() ? ", ..." : "")
                     + "). Choose one with --group.");
         }
-        return (ObjectNode) groups.get(0);
+        return groups.get(0);
     }
 
     /** One error for the failures of all nodes. The answer of a node says more than that another is unreachable. */
@@ -234,13 +247,20 @@ public abstract class RemoteCommand implements Callable<Integer> {
                 .findFirst()
                 .orElse(failures.get(0));
         String all = failures.stream().map(Throwable::getMessage).distinct().collect(Collectors.joining(" "));
-        return new CommandException(chosen.exitCode(), chosen.code(), all);
+        return chosen.withMessage(all);
     }
 
-    /** Like {@link #run}, for a request that changes something: without a response, its outcome is unknown. */
-    public final ObjectNode change(NodeClient node, String path, ObjectNode body) {
+    /** Makes the command's only change, and prints its result for {@code --json}. */
+    public final <T> T change(NodeClient node, String path, ObjectNode body, Class<T> type) {
+        Response<T> result = changeQuietly(node, path, body, type);
+        output.document(result.json());
+        return result.value();
+    }
+
+    /** Like {@link #run}, for a request that changes something: without a readable result, its outcome is unknown. */
+    public final <T> Response<T> changeQuietly(NodeClient node, String path, ObjectNode body, Class<T> type) {
         try {
-            return run(node, path, body);
+            return run(node, path, body, type);
         } catch (CommandException failure) {
             if (failure.exitCode() != ExitCodes.UNREACHABLE) {
                 throw failure;
@@ -253,23 +273,19 @@ public abstract class RemoteCommand implements Callable<Integer> {
     }
 
     /** Sends an admin request and follows it to its result. The node enforces the timeout. */
-    public final ObjectNode run(NodeClient node, String path, ObjectNode body) {
+    public final <T> Response<T> run(NodeClient node, String path, ObjectNode body, Class<T> type) {
         Duration limit = Collections.min(List.of(timeout().plus(STATUS_TIMEOUT), POLL_TIMEOUT));
-        ObjectNode response = submit(node, path, body, limit);
-        while (response.has("operation")) {
+        Response<RequestState> result = TimedRequest.follow(node, submit(node, path, body, limit), limit, text -> {
             if (elapsed().compareTo(timeout().plus(POLL_TIMEOUT)) > 0) {
                 throw new CommandException(
                         ExitCodes.UNKNOWN_OUTCOME,
                         "outcome_unknown",
                         "The node has not finished the request within the timeout. Check the status later.");
             }
-            progress(response.path("progress").asText());
-            response = node.get("operations/" + id(node, response, "operation") + "?wait=1", limit);
-        }
-        if (response.path("note").isTextual()) {
-            output.progress(response.path("note").asText());
-        }
-        return response;
+            progress(text);
+        });
+        Optional.ofNullable(result.value().note()).ifPresent(output::progress);
+        return node.read(result.json(), type);
     }
 
     /** Retries while the node is busy, which means that it has done nothing. */
@@ -290,8 +306,7 @@ public abstract class RemoteCommand implements Callable<Integer> {
     }
 
     /** An id from a response, checked because it becomes part of a URL. */
-    public static String id(NodeClient node, JsonNode response, String field) {
-        String id = response.path(field).asText();
+    public static String id(NodeClient node, String id) {
         if (!id.matches("[0-9a-f-]{1,64}")) {
             throw node.notAdminApi("unexpected JSON");
         }
@@ -309,25 +324,35 @@ public abstract class RemoteCommand implements Callable<Integer> {
         }
     }
 
+    /** Prints the reason and pauses before another attempt, or returns false if the timeout leaves no time for one. */
+    protected final boolean awaitRetry(Duration time, @Nullable String reason) {
+        if (elapsed().plus(time).compareTo(timeout()) >= 0) {
+            return false;
+        }
+        progress("Waiting: " + reason);
+        pause(time);
+        return true;
+    }
+
     public static void pause(Duration time) {
         try {
             Thread.sleep(time.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CommandException(ExitCodes.PROBLEM, "interrupted", "The command was interrupted.");
+            throw CommandException.problem("interrupted", "The command was interrupted.");
         }
     }
 
     /** Requires the group's name as the confirmation of a command that destroys data. */
-    public static void requireConfirmed(Target target, @Nullable String confirm, String consequence) {
-        if (!target.group().equals(confirm)) {
+    public static void requireConfirmed(String name, @Nullable String confirm, String consequence) {
+        if (!name.equals(confirm)) {
             throw CommandException.unusable(consequence + " Nothing was changed. To proceed, repeat the command with"
-                    + " --confirm " + target.group() + ".");
+                    + " --confirm " + name + ".");
         }
     }
 
-    /** The texts of a JSON array, for a line of output. */
-    public static String names(JsonNode array) {
-        return array.isEmpty() ? "-" : array.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
+    /** Joins names for a line of output. */
+    public static String names(List<String> names) {
+        return names.isEmpty() ? "-" : String.join(",", names);
     }
 }
