@@ -19,15 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Writes items as JSON Lines. It reads every value back, and adds the stored bytes of one that would change. Not
  * thread-safe.
  */
-final class ExportWriter implements Item.Sink {
-    private final Application application;
-    private final OutputStream out;
-
-    ExportWriter(Application application, OutputStream out) {
-        this.application = application;
-        this.out = out;
-    }
-
+record ExportWriter(Application application, OutputStream out) implements Item.Sink {
     /**
      * The first line has every field, in a form from which a reader that samples lines infers text and JSON columns.
      */

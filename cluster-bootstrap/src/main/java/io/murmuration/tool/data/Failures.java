@@ -20,9 +20,7 @@ final class Failures {
         try {
             return work.run();
         } catch (CommandException failure) {
-            throw new CommandException(
-                    failure.exitCode(),
-                    failure.code(),
+            throw failure.withMessage(
                     failure.getMessage() + (String.valueOf(failure.getMessage()).endsWith(".") ? nothing : ""));
         } catch (FileSystemException | UncheckedIOException failure) {
             throw CommandException.unusable(

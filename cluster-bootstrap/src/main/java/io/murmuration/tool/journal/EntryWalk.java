@@ -1,6 +1,5 @@
 package io.murmuration.tool.journal;
 
-import io.murmuration.actor.StoredForms;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.StoreRecord;
@@ -56,8 +55,7 @@ final class EntryWalk {
     void take(Event event) {
         StoreRecord record;
         try {
-            record = StoredForms.record(
-                    event.serializer(), event.manifest(), event.payload().array());
+            record = ReplicaFacts.decode(event);
         } catch (CodecException e) {
             sink.unreadable(event.sequenceNr(), String.valueOf(e.getMessage()));
             return;

@@ -1,11 +1,14 @@
 package io.murmuration.tool.journal;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.persistence.JournalInspection;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -86,15 +89,7 @@ public final class JournalCommand implements Runnable {
             description = "Shows segments, groups, terms, index ranges, snapshots and any corruption.",
             mixinStandardHelpOptions = true)
     int inspect(@Mixin Folder folder, @Mixin Form form) {
-        try (JournalInspection inspection = folder.open()) {
-            FolderFacts facts = FolderFacts.of(inspection, new ByteProgress(this::progress));
-            if (form.json) {
-                out().println(Json.inspected(facts).toPrettyString());
-            } else {
-                new TextReport(facts, out()).inspected();
-            }
-            return code(facts);
-        }
+        return report(folder, form, Json::inspected, TextReport::inspected);
     }
 
     @Command(
@@ -102,15 +97,7 @@ public final class JournalCommand implements Runnable {
             description = "Verifies every checksum, and reports what is corrupt, what is lost and how to recover.",
             mixinStandardHelpOptions = true)
     int verify(@Mixin Folder folder, @Mixin Form form) {
-        try (JournalInspection inspection = folder.open()) {
-            FolderFacts facts = FolderFacts.of(inspection, new ByteProgress(this::progress));
-            if (form.json) {
-                out().println(Json.verified(facts).toPrettyString());
-            } else {
-                new TextReport(facts, out()).verified();
-            }
-            return code(facts);
-        }
+        return report(folder, form, Json::verified, TextReport::verified);
     }
 
     @Command(
@@ -145,13 +132,8 @@ public final class JournalCommand implements Runnable {
         return walk(folder, selection, false, commands -> new JsonLines(out(), commands, JsonLines.Bytes.WHOLE));
     }
 
-    /** Creates the sink that prints entries. */
-    @FunctionalInterface
-    private interface Printing {
-        EntryWalk.Sink by(CommandReader commands);
-    }
-
-    private int walk(Folder folder, Selection selection, boolean records, Printing printing) {
+    private int walk(
+            Folder folder, Selection selection, boolean records, Function<CommandReader, EntryWalk.Sink> sink) {
         if (selection.from < 1 || selection.to < selection.from) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -161,7 +143,7 @@ public final class JournalCommand implements Runnable {
         try (JournalInspection inspection = folder.open();
                 CommandReader commands = CommandReader.open(err())) {
             ReplicaFacts replica = ReplicaFacts.choose(inspection, selection.group, selection.node);
-            EntryWalk walk = new EntryWalk(replica, selection.from, selection.to, records, printing.by(commands));
+            EntryWalk walk = new EntryWalk(replica, selection.from, selection.to, records, sink.apply(commands));
             inspection.events(replica.persistenceId(), 1, Long.MAX_VALUE, walk::take);
             out().flush();
             return notes(inspection, replica, selection.from, records);
@@ -188,8 +170,16 @@ public final class JournalCommand implements Runnable {
         return damaged ? ExitCodes.PROBLEM : ExitCodes.FINE;
     }
 
-    private static int code(FolderFacts facts) {
-        return facts.damages().isEmpty() ? ExitCodes.FINE : ExitCodes.PROBLEM;
+    private int report(Folder folder, Form form, Function<FolderFacts, ObjectNode> json, Consumer<TextReport> text) {
+        try (JournalInspection inspection = folder.open()) {
+            FolderFacts facts = FolderFacts.of(inspection, new ByteProgress(this::progress));
+            if (form.json) {
+                out().println(json.apply(facts).toPrettyString());
+            } else {
+                text.accept(new TextReport(facts, out()));
+            }
+            return facts.damages().isEmpty() ? ExitCodes.FINE : ExitCodes.PROBLEM;
+        }
     }
 
     private void progress(String line) {

@@ -1,13 +1,15 @@
 package io.murmuration.tool.journal;
 
+import static io.murmuration.bootstrap.admin.json.AdminJson.tree;
+import static io.murmuration.tool.cli.Output.object;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.core.model.Ballot;
+import io.murmuration.bootstrap.admin.json.AdminJson;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.StoreRecord.BallotCast;
 import io.murmuration.core.model.StoreRecord.Base;
@@ -15,9 +17,7 @@ import io.murmuration.core.model.StoreRecord.Founded;
 import io.murmuration.core.model.StoreRecord.PrefixDropped;
 import io.murmuration.core.model.StoreRecord.Prepared;
 import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
-import io.murmuration.persistence.JournalInspection.Damage;
 import io.murmuration.persistence.JournalInspection.SegmentFile;
-import io.murmuration.persistence.JournalInspection.Stream;
 import io.murmuration.persistence.JournalInspection.TornTail;
 import java.util.Collection;
 import java.util.List;
@@ -25,7 +25,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Formats inspection results as JSON. Later versions may add keys, but never change the meaning of one. */
 final class Json {
@@ -34,11 +33,10 @@ final class Json {
     static ObjectNode inspected(FolderFacts facts) {
         ObjectNode all = begun(facts);
         all.set("segments", array(facts.segments(), Json::of));
-        all.set("persistenceIds", array(facts.streams(), Json::of));
+        all.set("persistenceIds", array(facts.streams(), AdminJson::tree));
         all.set("groups", array(facts.replicas(), Json::of));
         all.set("snapshots", array(facts.snapshots(), Json::of));
-        ended(all, facts);
-        return all;
+        return ended(all, facts);
     }
 
     static ObjectNode verified(FolderFacts facts) {
@@ -51,8 +49,7 @@ final class Json {
         totals.put("entries", facts.entries());
         totals.put("snapshots", facts.snapshots().size());
         totals.put("bytes", facts.bytes());
-        ended(all, facts);
-        return all;
+        return ended(all, facts);
     }
 
     private static ObjectNode begun(FolderFacts facts) {
@@ -63,18 +60,15 @@ final class Json {
         return all;
     }
 
-    private static void ended(ObjectNode all, FolderFacts facts) {
+    private static ObjectNode ended(ObjectNode all, FolderFacts facts) {
         TornTail torn = facts.tornTail();
         if (torn != null) {
-            all.putObject("tornTail").put("file", torn.file()).put("offset", torn.offset());
+            all.set("tornTail", tree(torn));
         }
-        all.set("damages", array(facts.damages(), Json::of));
+        all.set("damages", array(facts.damages(), AdminJson::tree));
         ArrayNode lost = all.putArray("lost");
         for (FolderFacts.LostPart part : facts.lost()) {
-            ObjectNode each = lost.addObject();
-            each.put("persistenceId", part.lost().persistenceId());
-            each.put("from", part.lost().from());
-            each.put("to", part.lost().to());
+            ObjectNode each = lost.addObject().setAll(tree(part.lost()));
             if (part.replica() != null && part.indices() != null) {
                 each.put("group", part.replica().name().group());
                 each.put("node", part.replica().name().node());
@@ -85,44 +79,23 @@ final class Json {
                 }
             }
         }
+        return all;
     }
 
     private static ObjectNode of(SegmentFile segment) {
-        return object().put("file", segment.file())
-                .put("use", lower(segment.use()))
-                .put("number", segment.number())
-                .put("size", segment.size())
-                .put("used", segment.used())
-                .put("records", segment.records())
-                .put("liveBytes", segment.liveBytes());
-    }
-
-    private static ObjectNode of(Stream stream) {
-        return object().put("persistenceId", stream.persistenceId())
-                .put("highest", stream.highest())
-                .put("deletedTo", stream.deletedTo())
-                .put("records", stream.records())
-                .put("bytes", stream.bytes());
+        return tree(segment).put("use", segment.use().name().toLowerCase(Locale.ROOT));
     }
 
     private static ObjectNode of(ReplicaFacts replica) {
         ObjectNode each = object().put("group", replica.name().group())
                 .put("node", replica.name().node())
                 .put("persistenceId", replica.persistenceId());
-        each.put("id", replica.id() == null ? null : replica.id().toString());
-        each.put(
-                "incarnation",
-                replica.incarnation() == null ? null : replica.incarnation().toString());
-        each.set("ballot", of(replica.ballot()));
-        each.set("base", of(replica.base()));
-        each.set("last", of(replica.last()));
-        each.set(
-                "terms",
-                array(
-                        replica.log(),
-                        run -> object().put("term", run.term())
-                                .put("first", run.first())
-                                .put("last", run.last())));
+        each.put("id", Objects.toString(replica.id(), null));
+        each.put("incarnation", Objects.toString(replica.incarnation(), null));
+        each.set("ballot", tree(replica.ballot()));
+        each.set("base", tree(replica.base()));
+        each.set("last", tree(replica.last()));
+        each.set("terms", array(replica.log(), AdminJson::tree));
         each.set("members", of(replica.members()));
         if (replica.wrong() != null) {
             each.put("wrong", replica.wrong());
@@ -151,18 +124,11 @@ final class Json {
                 .put("intact", snapshot.entry().intact());
     }
 
-    private static ObjectNode of(Damage damage) {
-        return object().put("file", damage.file())
-                .put("offset", damage.offset())
-                .put("finding", damage.finding())
-                .put("wayOut", damage.wayOut());
-    }
-
     static ObjectNode of(Members members) {
         ObjectNode each = object();
-        each.set("voters", array(members.voters(), Json::of));
-        each.set("outgoing", array(members.outgoing(), Json::of));
-        each.set("learners", array(members.learners(), Json::of));
+        each.set("voters", array(members.voters(), AdminJson::tree));
+        each.set("outgoing", array(members.outgoing(), AdminJson::tree));
+        each.set("learners", array(members.learners(), AdminJson::tree));
         if (members.featureLevel() != FeatureLevel.BASE) {
             each.put("featureLevel", members.featureLevel());
         }
@@ -172,25 +138,10 @@ final class Json {
         return each;
     }
 
-    private static ObjectNode of(Peer peer) {
-        return object().put("node", peer.node())
-                .put("incarnation", peer.incarnation().toString());
-    }
-
-    private static ObjectNode of(Ballot ballot) {
-        ObjectNode each = object().put("term", ballot.term());
-        Peer candidate = ballot.votedFor();
-        return candidate == null ? each.putNull("votedFor") : each.set("votedFor", of(candidate));
-    }
-
-    private static ObjectNode of(EntryId id) {
-        return object().put("index", id.index()).put("term", id.term());
-    }
-
     /** Adds the fields of a record without entries. */
     static void put(ObjectNode line, StoreRecord record) {
         if (record instanceof BallotCast cast) {
-            line.put("type", "ballot").set("ballot", of(cast.ballot()));
+            line.put("type", "ballot").set("ballot", tree(cast.ballot()));
         } else if (record instanceof Prepared prepared) {
             line.put("type", "prepared")
                     .put("incarnation", prepared.incarnation().toString());
@@ -201,7 +152,7 @@ final class Json {
         } else if (record instanceof SnapshotInstalled installed) {
             put(line.put("type", "snapshot"), installed.base());
             EntryId kept = installed.kept();
-            line.set("kept", kept == null ? null : of(kept));
+            line.set("kept", kept == null ? null : tree(kept));
         } else if (record instanceof StoreRecord.CommitNoted noted) {
             line.put("type", "commit").put("index", noted.index());
         } else if (record instanceof StoreRecord.ResultsNoted noted) {
@@ -214,7 +165,7 @@ final class Json {
             line.put("type", "halt")
                     .put("reason", set.halt() == null ? null : set.halt().toString());
         } else if (record instanceof StoreRecord.Restored restored) {
-            line.put("type", "restored").set("last", of(restored.point().last()));
+            line.put("type", "restored").set("last", tree(restored.point().last()));
             restored.point().nodes().forEach(line.putArray("nodes")::add);
             restored.point().predecessors().groups().stream()
                     .map(UUID::toString)
@@ -225,21 +176,13 @@ final class Json {
     }
 
     private static void put(ObjectNode line, Base base) {
-        line.set("last", of(base.last()));
+        line.set("last", tree(base.last()));
         line.set("members", of(base.members()));
-        line.set("ballot", of(base.ballot()));
+        line.set("ballot", tree(base.ballot()));
     }
 
     private static <T> ArrayNode array(Collection<T> values, Function<T, ObjectNode> form) {
         List<ObjectNode> nodes = values.stream().map(form).toList();
         return JsonNodeFactory.instance.arrayNode().addAll(nodes);
-    }
-
-    private static ObjectNode object() {
-        return JsonNodeFactory.instance.objectNode();
-    }
-
-    private static String lower(@Nullable Object value) {
-        return String.valueOf(value).toLowerCase(Locale.ROOT);
     }
 }

@@ -1,6 +1,7 @@
 package io.murmuration.tool.journal;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import static io.murmuration.tool.cli.Output.object;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
@@ -15,11 +16,7 @@ import java.time.Instant;
 import java.util.Locale;
 
 /** Prints entries and records as JSON, one object per line. */
-final class JsonLines implements EntryWalk.Sink {
-    private final PrintWriter out;
-    private final CommandReader commands;
-    private final Bytes bytes;
-
+record JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) implements EntryWalk.Sink {
     /** How a command's bytes are shown. */
     enum Bytes {
         /** The first bytes in hexadecimal, and only if the command cannot be decoded. */
@@ -28,15 +25,9 @@ final class JsonLines implements EntryWalk.Sink {
         WHOLE
     }
 
-    JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) {
-        this.out = out;
-        this.commands = commands;
-        this.bytes = bytes;
-    }
-
     @Override
     public void entry(Entry entry, EntryWalk.Standing standing) {
-        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        ObjectNode line = object();
         line.put("index", entry.index());
         line.put("term", entry.term());
         line.put("time", Instant.ofEpochMilli(entry.timeMillis()).toString());
@@ -135,7 +126,7 @@ final class JsonLines implements EntryWalk.Sink {
 
     @Override
     public void record(long sequenceNr, long timeMillis, StoreRecord record) {
-        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        ObjectNode line = object();
         line.put("record", sequenceNr);
         if (timeMillis != 0) {
             line.put("time", Instant.ofEpochMilli(timeMillis).toString());
@@ -146,13 +137,11 @@ final class JsonLines implements EntryWalk.Sink {
 
     @Override
     public void truncated(long sequenceNr, long index) {
-        ObjectNode line = JsonNodeFactory.instance.objectNode();
-        out.println(line.put("record", sequenceNr).put("type", "truncation").put("from", index));
+        out.println(object().put("record", sequenceNr).put("type", "truncation").put("from", index));
     }
 
     @Override
     public void unreadable(long sequenceNr, String why) {
-        ObjectNode line = JsonNodeFactory.instance.objectNode();
-        out.println(line.put("record", sequenceNr).put("type", "unreadable").put("why", why));
+        out.println(object().put("record", sequenceNr).put("type", "unreadable").put("why", why));
     }
 }

@@ -1,11 +1,12 @@
 package io.murmuration.tool.journal;
 
+import io.murmuration.actor.StoredForms;
 import io.murmuration.actor.replica.StoreActor;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.StoreRecord;
 import io.murmuration.persistence.JournalInspection;
-import io.murmuration.persistence.JournalInspection.Stream;
 import io.murmuration.persistence.StorageException;
 import java.util.List;
 import java.util.Optional;
@@ -136,7 +137,7 @@ public record ReplicaFacts(
     /** All replicas in a journal, by group and node. */
     public static List<ReplicaFacts> all(JournalInspection inspection) {
         return inspection.streams().stream()
-                .flatMap(stream -> nameOf(stream).stream())
+                .flatMap(stream -> Name.of(stream.persistenceId()).stream())
                 .map(name -> ReplicaFold.of(inspection, name))
                 .toList();
     }
@@ -145,7 +146,7 @@ public record ReplicaFacts(
     public static ReplicaFacts choose(JournalInspection inspection, String group, @Nullable String node) {
         TreeSet<String> known = new TreeSet<>();
         List<Name> names = inspection.streams().stream()
-                .flatMap(stream -> nameOf(stream).stream())
+                .flatMap(stream -> Name.of(stream.persistenceId()).stream())
                 .peek(name -> known.add(name.group() + " on " + name.node()))
                 .filter(name -> name.group().equals(group))
                 .filter(name -> node == null || name.node().equals(node))
@@ -162,7 +163,8 @@ public record ReplicaFacts(
         return ReplicaFold.of(inspection, chosen);
     }
 
-    private static Optional<Name> nameOf(Stream stream) {
-        return Name.of(stream.persistenceId());
+    public static StoreRecord decode(JournalInspection.Event event) {
+        return StoredForms.record(
+                event.serializer(), event.manifest(), event.payload().array());
     }
 }

@@ -1,6 +1,5 @@
 package io.murmuration.tool.journal;
 
-import io.murmuration.actor.StoredForms;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Entry;
@@ -103,8 +102,7 @@ final class ReplicaFold {
     void take(Event event) {
         StoreRecord record;
         try {
-            record = StoredForms.record(
-                    event.serializer(), event.manifest(), event.payload().array());
+            record = ReplicaFacts.decode(event);
         } catch (CodecException e) {
             wrong = wrong == null ? "Sequence number " + event.sequenceNr() + ": " + e.getMessage() : wrong;
             return;

@@ -13,15 +13,7 @@ import java.time.Instant;
 import java.util.Locale;
 
 /** Prints entries and records as text, one per line. */
-final class TextLines implements EntryWalk.Sink {
-    private final PrintWriter out;
-    private final CommandReader commands;
-
-    TextLines(PrintWriter out, CommandReader commands) {
-        this.out = out;
-        this.commands = commands;
-    }
-
+record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.Sink {
     @Override
     public void entry(Entry entry, EntryWalk.Standing standing) {
         String remark = standing == EntryWalk.Standing.IN_THE_LOG

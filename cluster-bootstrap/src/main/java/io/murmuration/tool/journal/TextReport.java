@@ -11,19 +11,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the text output of {@code inspect} and {@code verify}. */
-final class TextReport {
-    private final FolderFacts facts;
-    private final PrintWriter out;
-
-    TextReport(FolderFacts facts, PrintWriter out) {
-        this.facts = facts;
-        this.out = out;
-    }
-
+record TextReport(FolderFacts facts, PrintWriter out) {
     void inspected() {
         out.println(facts.folder() + (facts.node().isEmpty() ? "" : " of node " + facts.node()));
         section("segments", facts.segments(), this::words);
@@ -55,15 +48,9 @@ final class TextReport {
         }
     }
 
-    /** Formats one element as a line. */
-    @FunctionalInterface
-    private interface Form<T> {
-        String words(T element);
-    }
-
-    private <T> void section(String title, List<T> elements, Form<T> form) {
+    private <T> void section(String title, List<T> elements, Function<T, String> form) {
         out.println(title + (elements.isEmpty() ? ": none" : ""));
-        elements.forEach(element -> out.println("  " + form.words(element)));
+        elements.forEach(element -> out.println("  " + form.apply(element)));
     }
 
     private String words(SegmentFile segment) {

@@ -13,6 +13,7 @@ import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.client.RemoteCommand;
 import io.murmuration.tool.data.Resharding;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,6 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class RestoreCommand implements Callable<Integer> {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     static final Pattern SHARDED = Pattern.compile(".+-([0-9]+-of-[0-9]+|placement)");
 
     @Parameters(
@@ -157,7 +157,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private List<String> members() {
         List<String> members = List.of(memberList.strip().split("\\s*,\\s*", -1));
         for (String name : members) {
-            if (!NAME.matcher(name).matches()) {
+            if (!RemoteCommand.isGroupName(name)) {
                 throw CommandException.unusable(
                         "--members has the invalid name \"" + name + "\". List node names without"
                                 + " addresses, such as n1,n2,n3, each of 1 to 64 letters, digits, hyphens and"
@@ -209,20 +209,16 @@ public final class RestoreCommand implements Callable<Integer> {
                 !services.isEmpty()
                         ? "its members are all"
                         : members.size() == 1 ? "it is" : String.join(", ", members) + " are all");
-        ArrayNode warnings = result.putArray("warnings");
-        resharding.warnings().forEach(warning -> {
-            warnings.add(warning);
-            output.progress("Warning: " + warning);
-        });
+        List<String> warnings = new ArrayList<>(resharding.warnings());
         groups.forEach((name, group) -> {
             if (group.alone() && SHARDED.matcher(name).matches()) {
-                String warning = "Group " + name + " is named like a part of a sharded service. Restoring such a group"
+                warnings.add("Group " + name + " is named like a part of a sharded service. Restoring such a group"
                         + " from its own file can lose or repeat commands between shards. Restore the directory that"
-                        + " murmuration backup --service writes instead.";
-                warnings.add(warning);
-                output.progress("Warning: " + warning);
+                        + " murmuration backup --service writes instead.");
             }
         });
+        warnings.forEach(result.putArray("warnings")::add);
+        warnings.forEach(warning -> output.progress("Warning: " + warning));
         output.document(result);
     }
 

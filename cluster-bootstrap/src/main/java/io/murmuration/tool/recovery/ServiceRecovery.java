@@ -7,6 +7,7 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.persistence.JournalInspection;
 import io.murmuration.persistence.OfflineStorage;
 import io.murmuration.tool.backup.AdvanceOption;
+import io.murmuration.tool.backup.BackupManifest;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
@@ -87,11 +88,8 @@ final class ServiceRecovery {
                     + (others.isEmpty() ? "" : "; it holds " + String.join(", ", others))
                     + ". Check --service and --data-dir. If its data is gone, name it in --lost on the survivors.");
         }
-        for (int count : counts) {
-            for (int shard = 0; shard < count; shard++) {
-                groups.add(service + "-" + shard + "-of-" + count);
-            }
-        }
+        counts.forEach(
+                count -> groups.addAll(BackupManifest.groupNames(service, count).subList(0, count)));
         groups.add(service + "-placement");
     }
 
@@ -152,7 +150,7 @@ final class ServiceRecovery {
             warnings.add("No group here has a member named " + String.join(", ", planner.unknown())
                     + ". Check the spelling in --lost.");
         }
-        if (count(decisions, Action.RECOVER) > 0) {
+        if (!groups(decisions, Action.RECOVER).isEmpty()) {
             warnings.add((lost.isEmpty() ? "" : "Keep " + String.join(", ", lost) + " stopped. ")
                     + "Other shards are not rolled back, so a command"
                     + " between shards may have been applied on one side only.");
@@ -163,7 +161,7 @@ final class ServiceRecovery {
                         + " murmuration shards reports no quorum.");
             }
         }
-        if (count(decisions, Action.MISSING) > 0) {
+        if (!groups(decisions, Action.MISSING).isEmpty()) {
             warnings.add("A missing group cannot be recovered. Bring back a node that holds it, or restore the service"
                     + " from a backup.");
         }
@@ -206,7 +204,7 @@ final class ServiceRecovery {
     }
 
     private void conclude(List<Decision> decisions, boolean confirmed) {
-        long chosen = count(decisions, Action.RECOVER);
+        int chosen = groups(decisions, Action.RECOVER).size();
         if (chosen == 0) {
             output.line("There is nothing to recover on %s.", node);
         } else if (confirmed && stale.blocksStart()) {
@@ -247,10 +245,6 @@ final class ServiceRecovery {
 
     private EntryId start(Decision decision) {
         return survivor(decision).start(advance);
-    }
-
-    private static long count(List<Decision> decisions, Action action) {
-        return groups(decisions, action).size();
     }
 
     private static List<String> groups(List<Decision> decisions, Action action) {

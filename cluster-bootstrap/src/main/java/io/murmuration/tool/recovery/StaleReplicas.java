@@ -10,6 +10,7 @@ import io.murmuration.persistence.directory.AcceptedLoss;
 import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.journal.ReplicaFacts;
 import io.murmuration.tool.journal.ReplicaFacts.Name;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -80,7 +81,7 @@ final class StaleReplicas {
         AtomicBoolean holdsData = new AtomicBoolean(hasGap || !owners.isEmpty());
         Erasure erasure = new Erasure(name.group(), node);
         inspection.events(name.persistenceId(), 1, Long.MAX_VALUE, event -> {
-            StoreRecord record = Survivor.decode(event);
+            StoreRecord record = ReplicaFacts.decode(event);
             erasure.read(record, event.sequenceNr());
             // Even an incarnation alone counts, because the replica would join again under it.
             if (!(record instanceof StoreRecord.Erased)) {

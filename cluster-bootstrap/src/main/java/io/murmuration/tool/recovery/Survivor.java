@@ -21,7 +21,6 @@ import io.murmuration.persistence.OfflineStorage;
 import io.murmuration.tool.backup.AdvanceOption;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
-import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.journal.ReplicaFacts;
 import io.murmuration.tool.journal.StartingSnapshot;
 import io.murmuration.tool.journal.StoredTable;
@@ -133,7 +132,8 @@ record Survivor(
 
     private static Recovered replayFrom(
             long sequenceNr, JournalInspection inspection, ReplicaFacts.Name name, Replay replay) {
-        inspection.events(name.persistenceId(), sequenceNr, Long.MAX_VALUE, event -> replay.add(decode(event)));
+        inspection.events(
+                name.persistenceId(), sequenceNr, Long.MAX_VALUE, event -> replay.add(ReplicaFacts.decode(event)));
         return replay.result();
     }
 
@@ -174,11 +174,6 @@ record Survivor(
         return replay.result();
     }
 
-    static StoreRecord decode(JournalInspection.Event event) {
-        return StoredForms.record(
-                event.serializer(), event.manifest(), event.payload().array());
-    }
-
     /** The snapshots of all incarnations of a replica. */
     static List<SnapshotEntry> snapshots(JournalInspection inspection, ReplicaFacts.Name name) {
         return inspection.snapshots().stream()
@@ -194,7 +189,7 @@ record Survivor(
     }
 
     static CommandException refusal(String message) {
-        return new CommandException(ExitCodes.PROBLEM, "unrecoverable", message + " Nothing was changed.");
+        return CommandException.problem("unrecoverable", message + " Nothing was changed.");
     }
 
     static CommandException failure(IOException cause) {

@@ -1,9 +1,9 @@
 package io.murmuration.tool.recovery;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.bootstrap.admin.json.AdminJson;
 import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,17 +13,13 @@ import java.util.TreeMap;
 
 /** Writes and reads the part of a JSON recovery plan by which survivors are compared. */
 final class SurvivorPlans {
-    private static final ObjectMapper JSON = new ObjectMapper()
-            .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     private record Plan(String service, String node, List<ReplicaSummary> replicas) {}
 
     private SurvivorPlans() {}
 
     static ObjectNode toJson(String service, String node, List<ReplicaSummary> replicas) {
-        return JSON.valueToTree(new Plan(service, node, replicas));
+        return AdminJson.tree(new Plan(service, node, replicas));
     }
 
     /**
@@ -66,11 +62,11 @@ final class SurvivorPlans {
 
     private static Plan read(Path file) {
         try {
-            JsonNode tree = JSON.readTree(file.toFile());
+            JsonNode tree = new ObjectMapper().readTree(file.toFile());
             if (!tree.has("replicas")) {
                 throw new IOException("it lists no replicas");
             }
-            return JSON.treeToValue(tree, Plan.class);
+            return AdminJson.read((ObjectNode) tree, Plan.class);
         } catch (IOException e) {
             String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
             throw refusal(file + " cannot be read as a plan (" + why + "). Save the output of \"murmuration recover"
