@@ -41,7 +41,11 @@ public abstract class RemoteCommand implements Callable<Integer> {
     @Mixin
     public final Connection connection = new Connection();
 
-    @Option(names = "--group", paramLabel = "NAME", description = "The group. Optional if the node has only one.")
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "A group, such as bank or the shard shop-0-of-4; for entity, projections and purge also a"
+                    + " sharded service. Optional if the node has only one.")
     private @Nullable String group;
 
     @Option(
