@@ -60,11 +60,7 @@ public sealed interface LogMessage
      * @param index the last applied index
      * @param results what the entries since the last such message returned, if that is to be stored
      */
-    record Applied(long index, ResultTracker.@Nullable Range results) implements Local {
-        public Applied(long index) {
-            this(index, null);
-        }
-    }
+    record Applied(long index, ResultTracker.@Nullable Range results) implements Local {}
 
     /** From Machine: store the hash of its state. */
     record NoteState(StoreRecord.StateNoted hash) implements Local {}

@@ -19,11 +19,7 @@ public sealed interface StatusPart {
      *
      * @param contacts whom it hears
      */
-    record OfElection(View view, Contacts contacts) implements StatusPart {
-        public OfElection(View view) {
-            this(view, Contacts.NONE);
-        }
-    }
+    record OfElection(View view, Contacts contacts) implements StatusPart {}
 
     /**
      * Whom Election hears.
@@ -52,10 +48,6 @@ public sealed interface StatusPart {
     record OfLog(LogView view, PeerNotices notices, List<EntryId> termStarts) implements StatusPart {
         /** The maximum size of {@link #termStarts}. */
         public static final int TERMS_MAX = 64;
-
-        public OfLog(LogView view, PeerNotices notices) {
-            this(view, notices, List.of());
-        }
     }
 
     /**
@@ -82,10 +74,6 @@ public sealed interface StatusPart {
 
         public OfMachine(long applied, int sessions, boolean hasState, boolean paused, ManagedView managed) {
             this(applied, sessions, hasState, paused, managed, null, "", MemoryView.NONE, null);
-        }
-
-        public OfMachine(long applied, int sessions, boolean hasState, boolean paused) {
-            this(applied, sessions, hasState, paused, ManagedView.EMPTY);
         }
     }
 

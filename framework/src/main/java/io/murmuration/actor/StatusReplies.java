@@ -71,37 +71,6 @@ public record StatusReplies(
      */
     public record Down(ReplicaRole role, @Nullable StopReason stop, String why, List<String> members) {}
 
-    /** Creates replies without contacts and terms. */
-    public StatusReplies(
-            String group,
-            String groupId,
-            String node,
-            long timeoutNanos,
-            @Nullable Down down,
-            String trouble,
-            @Nullable ClientView gateway,
-            @Nullable View election,
-            @Nullable LogView log,
-            StatusPart.@Nullable OfMachine machine,
-            @Nullable SnapshotsView snapshots,
-            PeerNotices notices) {
-        this(
-                group,
-                groupId,
-                node,
-                timeoutNanos,
-                down,
-                trouble,
-                gateway,
-                election,
-                log,
-                machine,
-                snapshots,
-                notices,
-                StatusPart.Contacts.NONE,
-                List.of());
-    }
-
     public static StatusReplies down(String group, @Nullable UUID id, GroupSettings settings, Down down) {
         long timeout = settings.electionTimeout().toNanos();
         return new StatusReplies(
@@ -116,7 +85,9 @@ public record StatusReplies(
                 null,
                 null,
                 null,
-                PeerNotices.NONE);
+                PeerNotices.NONE,
+                StatusPart.Contacts.NONE,
+                List.of());
     }
 
     /** A running replica whose actors have not replied yet. */
@@ -135,7 +106,9 @@ public record StatusReplies(
                 null,
                 null,
                 null,
-                PeerNotices.NONE);
+                PeerNotices.NONE,
+                StatusPart.Contacts.NONE,
+                List.of());
     }
 
     public StatusReplies with(StatusPart part) {

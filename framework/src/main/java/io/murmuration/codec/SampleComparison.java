@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Compares a sample value with its decoded copy. Records and collections are compared part by part, since a record that
  * holds an array does not equal its copy.
  */
-final class SampleComparison {
+public final class SampleComparison {
     private SampleComparison() {}
 
     /**
@@ -94,7 +94,7 @@ final class SampleComparison {
         return found;
     }
 
-    static boolean hasEquals(Class<?> type) {
+    public static boolean hasEquals(Class<?> type) {
         try {
             return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
         } catch (NoSuchMethodException e) {

@@ -1,6 +1,7 @@
 package io.murmuration.testkit;
 
 import io.murmuration.codec.GroupCodec;
+import io.murmuration.codec.SampleComparison;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -260,16 +261,8 @@ final class StateMachineTestKitHistory<S> {
     }
 
     private static void requireEquals(Object state) {
-        if (!hasEquals(state.getClass())) {
+        if (!SampleComparison.hasEquals(state.getClass())) {
             throw new AssertionError("States cannot be compared. " + Incomparable.say(state));
-        }
-    }
-
-    private static boolean hasEquals(Class<?> type) {
-        try {
-            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-        } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("Every class has equals.", e);
         }
     }
 

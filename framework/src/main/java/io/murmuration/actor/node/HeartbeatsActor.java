@@ -76,10 +76,6 @@ public final class HeartbeatsActor extends AbstractBehavior<Object> implements H
      * @param others returns the sender to the heartbeat actor of a node
      * @param timeout T
      */
-    static Behavior<Object> create(String node, Function<String, RemoteSender> others, Duration timeout) {
-        return create(node, others, timeout, new LostTime());
-    }
-
     static Behavior<Object> create(
             String node, Function<String, RemoteSender> others, Duration timeout, LostTime lost) {
         return Behaviors.setup(context ->

@@ -53,13 +53,8 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
         });
     }
 
-    static Behavior<ElectionMessage> create(
-            ReplicaContext context, LongSupplier clock, RandomGenerator random, BooleanSupplier drained) {
-        return create(context, clock, random, drained, null);
-    }
-
     /** The monitor is null if the clock is not the system's. */
-    private static Behavior<ElectionMessage> create(
+    static Behavior<ElectionMessage> create(
             ReplicaContext context,
             LongSupplier clock,
             RandomGenerator random,

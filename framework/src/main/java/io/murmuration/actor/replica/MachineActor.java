@@ -29,11 +29,6 @@ public final class MachineActor {
 
     private MachineActor() {}
 
-    /** Creates the state machine of a replica without effect handlers. */
-    public static Behavior<MachineMessage> create(ReplicaContext context, Machine<?> core) {
-        return create(context, core, null, "");
-    }
-
     /**
      * Creates the state machine of a replica. The actor owns the core and the runner from then on.
      *

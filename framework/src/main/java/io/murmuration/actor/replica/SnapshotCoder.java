@@ -50,19 +50,6 @@ public record SnapshotCoder(
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCoder.class);
 
-    /** Creates a coder for images that are always immutable, of a group that was bootstrapped empty. */
-    SnapshotCoder(Function<Object, Snapshot> encode, Function<Snapshot, Object> decode, long bytesMax) {
-        this(
-                encode,
-                decode,
-                bytesMax,
-                image -> true,
-                (snapshot, previous) -> {
-                    throw new MalformedException("The group has no predecessor.");
-                },
-                null);
-    }
-
     /**
      * Creates the coder for a group's Machine. It verifies each snapshot that it encodes. It checks a snapshot's
      * machine version before it decodes the state, which may have types that an older release lacks.

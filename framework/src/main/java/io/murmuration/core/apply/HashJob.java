@@ -20,11 +20,6 @@ public record HashJob(
         @Nullable EntityHash entities) {
     private static final int REASON_CHARS_MAX = 1_000;
 
-    /** Creates the job for a state without entities. */
-    public HashJob(Image<?> image, boolean paused, Codec codec) {
-        this(image, paused, codec, null);
-    }
-
     /**
      * How a job ended.
      *

@@ -34,10 +34,6 @@ final class StateHash {
 
     private StateHash() {}
 
-    static String of(Image<?> image, Codec codec, BooleanSupplier cancelled) {
-        return of(image, null, codec, cancelled);
-    }
-
     /** The hash in hexadecimal. May be slow, and may run on any thread. */
     static String of(Image<?> image, @Nullable EntityHash entities, Codec codec, BooleanSupplier cancelled) {
         StateHash hash = new StateHash();

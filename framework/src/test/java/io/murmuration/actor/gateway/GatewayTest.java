@@ -30,6 +30,7 @@ import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.metrics.GroupRecorder;
+import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.election.Health;
 import io.murmuration.core.election.Role;
 import io.murmuration.core.election.View;
@@ -368,7 +369,8 @@ class GatewayTest {
         fixture.election
                 .expectMessageClass(ElectionMessage.AskStatus.class)
                 .replyTo()
-                .tell(new StatusPart.OfElection(new View(Role.FOLLOWER, 7, "n2", null, Health.WELL, List.of())));
+                .tell(new StatusPart.OfElection(
+                        new View(Role.FOLLOWER, 7, "n2", null, Health.WELL, List.of()), StatusPart.Contacts.NONE));
         fixture.ownLog
                 .expectMessageClass(LogMessage.AskStatus.class)
                 .replyTo()
@@ -384,11 +386,12 @@ class GatewayTest {
                                 null,
                                 null,
                                 null),
-                        PeerNotices.NONE));
+                        PeerNotices.NONE,
+                        List.of()));
         fixture.machine
                 .expectMessageClass(MachineMessage.AskStatus.class)
                 .replyTo()
-                .tell(new StatusPart.OfMachine(27, 3, true, false));
+                .tell(new StatusPart.OfMachine(27, 3, true, false, ManagedView.EMPTY));
         fixture.snapshots
                 .expectMessageClass(SnapshotsMessage.AskStatus.class)
                 .replyTo()
@@ -424,7 +427,8 @@ class GatewayTest {
         fixture.election
                 .expectMessageClass(ElectionMessage.AskStatus.class)
                 .replyTo()
-                .tell(new StatusPart.OfElection(new View(Role.LEADER, 7, "n1", null, Health.WELL, List.of())));
+                .tell(new StatusPart.OfElection(
+                        new View(Role.LEADER, 7, "n1", null, Health.WELL, List.of()), StatusPart.Contacts.NONE));
 
         Status partial = status.toCompletableFuture().get(30, TimeUnit.SECONDS);
         assertThat(partial.role()).isEqualTo("leader");
@@ -439,7 +443,8 @@ class GatewayTest {
         fixture.election
                 .expectMessageClass(ElectionMessage.AskStatus.class)
                 .replyTo()
-                .tell(new StatusPart.OfElection(new View(Role.LEADER, 7, "n1", null, Health.WELL, List.of())));
+                .tell(new StatusPart.OfElection(
+                        new View(Role.LEADER, 7, "n1", null, Health.WELL, List.of()), StatusPart.Contacts.NONE));
 
         Explanation partial = explained.toCompletableFuture().get(30, TimeUnit.SECONDS);
         assertThat(partial.summary()).isEqualTo("n1 is the leader in term 7.");

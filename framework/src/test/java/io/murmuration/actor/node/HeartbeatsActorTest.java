@@ -15,6 +15,7 @@ import io.murmuration.core.model.NodeRpc.Beats;
 import io.murmuration.core.model.NodeRpc.Left;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Rpc;
+import io.murmuration.core.model.time.LostTime;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -42,7 +43,7 @@ final class HeartbeatsActorTest {
 
     private final Map<String, TestInbox<Wire>> others = Map.of("n2", TestInbox.create(), "n3", TestInbox.create());
     private final BehaviorTestKit<Object> actor = BehaviorTestKit.create(
-            HeartbeatsActor.create("n1", node -> others.get(node).getRef()::tell, T));
+            HeartbeatsActor.create("n1", node -> others.get(node).getRef()::tell, T, new LostTime()));
 
     private static UUID id(int group) {
         return new UUID(9, group);
@@ -69,8 +70,10 @@ final class HeartbeatsActorTest {
                         .withFallback(ConfigFactory.load()));
         DispatcherSelector loop = DispatcherSelector.fromConfig("murmuration.loops");
         TestProbe<Wire> other = kit.createTestProbe();
-        ActorRef<Object> heartbeats =
-                kit.spawn(HeartbeatsActor.create("n1", node -> other.ref()::tell, T), ActorNames.HEARTBEATS, loop);
+        ActorRef<Object> heartbeats = kit.spawn(
+                HeartbeatsActor.create("n1", node -> other.ref()::tell, T, new LostTime()),
+                ActorNames.HEARTBEATS,
+                loop);
         Behavior<Integer> election = Behaviors.receiveMessage(group -> {
             heartbeats.tell(new HeartbeatsActor.Post("g" + group, "n2", new Wire(id(group), N1, new Heartbeat(1, 5))));
             return Behaviors.same();
@@ -102,7 +105,7 @@ final class HeartbeatsActorTest {
                         .withFallback(ConfigFactory.load()));
         TestProbe<ElectionMessage> election = kit.createTestProbe();
         ActorRef<Object> heartbeats =
-                kit.spawn(HeartbeatsActor.create("n1", node -> wire -> {}, Duration.ofMillis(60)));
+                kit.spawn(HeartbeatsActor.create("n1", node -> wire -> {}, Duration.ofMillis(60), new LostTime()));
 
         heartbeats.tell(new HeartbeatsActor.Register("g1", election.ref()));
         heartbeats.tell(new HeartbeatsActor.Rely("g1", List.of("n2")));
@@ -207,7 +210,8 @@ final class HeartbeatsActorTest {
             TestProbe<ElectionMessage> one = kit.createTestProbe();
             TestProbe<ElectionMessage> two = kit.createTestProbe();
             TestProbe<Wire> n2 = kit.createTestProbe(Wire.class);
-            ActorRef<Object> running = kit.spawn(HeartbeatsActor.create("n1", node -> n2.getRef()::tell, T));
+            ActorRef<Object> running =
+                    kit.spawn(HeartbeatsActor.create("n1", node -> n2.getRef()::tell, T, new LostTime()));
             running.tell(new HeartbeatsActor.Register("g1", one.getRef()));
             running.tell(new HeartbeatsActor.Register("g2", two.getRef()));
 
@@ -240,8 +244,8 @@ final class HeartbeatsActorTest {
         ActorTestKit kit = kit();
         try {
             TestProbe<Wire> n2 = kit.createTestProbe(Wire.class);
-            ActorRef<Object> running =
-                    kit.spawn(HeartbeatsActor.create("n1", node -> n2.getRef()::tell, Duration.ofSeconds(60)));
+            ActorRef<Object> running = kit.spawn(
+                    HeartbeatsActor.create("n1", node -> n2.getRef()::tell, Duration.ofSeconds(60), new LostTime()));
             ActorRef<ElectionMessage> ends = kit.spawn(Behaviors.<ElectionMessage>ignore());
             TestProbe<ElectionMessage> other = kit.createTestProbe();
             running.tell(new HeartbeatsActor.Register("g1", ends));
@@ -283,7 +287,7 @@ final class HeartbeatsActorTest {
         try {
             TestProbe<ElectionMessage> one = kit.createTestProbe();
             TestProbe<ElectionMessage> two = kit.createTestProbe();
-            ActorRef<Object> running = kit.spawn(HeartbeatsActor.create("n2", node -> wire -> {}, T));
+            ActorRef<Object> running = kit.spawn(HeartbeatsActor.create("n2", node -> wire -> {}, T, new LostTime()));
             running.tell(new HeartbeatsActor.Register("g1", one.getRef()));
             running.tell(new HeartbeatsActor.Register("g2", two.getRef()));
             Peer incarnation = new Peer("n1", new UUID(3, 3));

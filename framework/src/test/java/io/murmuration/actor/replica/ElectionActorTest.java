@@ -119,8 +119,8 @@ final class ElectionActorTest {
     void campaignsWinsConfirmsReadsAndStepsDown() {
         Duration timeout = Duration.ofSeconds(10);
         AtomicLong clock = new AtomicLong(1_000_000_000L);
-        ActorRef<ElectionMessage> election = kit.spawn(
-                ElectionActor.create(context(timeout, Ballot.NONE), clock::get, new SplittableRandom(1), () -> false));
+        ActorRef<ElectionMessage> election = kit.spawn(ElectionActor.create(
+                context(timeout, Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, null));
         election.tell(neighbours(election));
         fence(election, 0, EntryId.NONE);
         clock.addAndGet(2 * timeout.toNanos());
@@ -215,7 +215,7 @@ final class ElectionActorTest {
     void lateTimerWaitsForUnreadMessagesBeforeCampaigning() {
         AtomicLong clock = new AtomicLong(1_000_000_000L);
         BehaviorTestKit<ElectionMessage> actor = BehaviorTestKit.create(ElectionActor.create(
-                context(Duration.ofMillis(500), Ballot.NONE), clock::get, new SplittableRandom(1), () -> false));
+                context(Duration.ofMillis(500), Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, null));
         actor.run(neighbours(actor.getRef()));
         actor.run(new ElectionMessage.Fenced(0, 1, EntryId.NONE, THREE, true));
         clock.addAndGet(Duration.ofSeconds(3).toNanos());
@@ -241,7 +241,8 @@ final class ElectionActorTest {
                 context(Duration.ofMillis(500), new Ballot(2, null)),
                 clock::get,
                 new SplittableRandom(1),
-                () -> false));
+                () -> false,
+                null));
         actor.run(neighbours(actor.getRef()));
         actor.run(new ElectionMessage.Fenced(2, 1, EntryId.NONE, THREE, true));
         actor.run(wire(N3, new ElectionRpc.Heartbeat(2, 1)));

@@ -22,6 +22,7 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.TestCodec;
 import io.murmuration.core.apply.Till;
+import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.MachineRpc;
@@ -58,7 +59,7 @@ class MachineActorTest {
     private final TestProbe<GatewayMessage> farGateway = KIT.createTestProbe(GatewayMessage.class);
     private final TestProbe<Wire> farMachine = KIT.createTestProbe(Wire.class);
     private ActorRef<MachineMessage> machine =
-            KIT.spawn(MachineActor.create(context(), new Machine<>("till", Till.machine(), new TestCodec())));
+            KIT.spawn(MachineActor.create(context(), new Machine<>("till", Till.machine(), new TestCodec()), null, ""));
 
     @AfterEach
     void stop() {
@@ -167,8 +168,8 @@ class MachineActorTest {
         farGateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(FAR_GATEWAY_ID, 2)));
         gateway.expectMessage(new Wire(GROUP, SELF, outcome(GATEWAY_ID, 1, 3, 0)));
         farGateway.expectMessage(new Wire(GROUP, SELF, outcome(FAR_GATEWAY_ID, 2, 4, 1)));
-        log.expectMessage(new LogMessage.Applied(2));
-        log.expectMessage(new LogMessage.Applied(4));
+        log.expectMessage(new LogMessage.Applied(2, null));
+        log.expectMessage(new LogMessage.Applied(4, null));
     }
 
     private static ClientRpc.Outcomes outcome(UUID gatewayId, long session, long index, int reply) {
@@ -201,7 +202,7 @@ class MachineActorTest {
             healthProbes.incrementAndGet();
         }
         assertThat(healthProbes).hasValue(3);
-        assertThat(log.receiveSeveralMessages(slices)).last().isEqualTo(new LogMessage.Applied(entries.size()));
+        assertThat(log.receiveSeveralMessages(slices)).last().isEqualTo(new LogMessage.Applied(entries.size(), null));
     }
 
     @Test
@@ -236,7 +237,7 @@ class MachineActorTest {
 
         watcher.expectTerminated(machine);
         gateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(GATEWAY_ID, 1)));
-        log.expectMessage(new LogMessage.Applied(1));
+        log.expectMessage(new LogMessage.Applied(1, null));
     }
 
     @Test
@@ -261,7 +262,7 @@ class MachineActorTest {
             return null;
         });
 
-        log.expectMessage(new LogMessage.Applied(2));
+        log.expectMessage(new LogMessage.Applied(2, null));
     }
 
     @Test
@@ -275,7 +276,7 @@ class MachineActorTest {
         assertThat(asker.receiveMessage())
                 .usingRecursiveComparison()
                 .ignoringFields("memory")
-                .isEqualTo(new StatusPart.OfMachine(2, 1, true, false));
+                .isEqualTo(new StatusPart.OfMachine(2, 1, true, false, ManagedView.EMPTY));
     }
 
     @Test
@@ -300,7 +301,7 @@ class MachineActorTest {
         Peer third = new Peer("n2", new UUID(9, 9));
         introduceWith(2, Members.voting(List.of(SELF, second, third)));
         commit(1, new Payload.NoOp(), new Payload.NoOp());
-        log.expectMessage(new LogMessage.Applied(2));
+        log.expectMessage(new LogMessage.Applied(2, null));
 
         LoggingTestKit.error("has diverged from the majority").expect(KIT.system(), () -> {
             machine.tell(new Wire(new UUID(6, 6), third, new MachineRpc.OutcomeHash(2, 1, 77)));
@@ -316,7 +317,7 @@ class MachineActorTest {
     void takesOneSnapshotAtATimeAndRestoresOnRequest() {
         introduceWith(4_096, Members.voting(List.of(SELF)));
         commit(1, Till.open(GATEWAY_ID, "n1"), Till.proposed(1, 1, 1, new Till.Pay("a")));
-        log.expectMessage(new LogMessage.Applied(2));
+        log.expectMessage(new LogMessage.Applied(2, null));
 
         machine.tell(new SnapshotsMessage.TakeNow());
         Image<?> image = taken();
@@ -325,7 +326,7 @@ class MachineActorTest {
         snapshots.expectNoMessage(Duration.ofMillis(50));
         machine.tell(new SnapshotsMessage.TakeEnded(2, true));
         assertThat(taken().last().index()).isEqualTo(3);
-        log.expectMessage(new LogMessage.Applied(3));
+        log.expectMessage(new LogMessage.Applied(3, null));
 
         machine.tell(new MachineMessage.Restore(new Image<>(
                 Till.entry(9, new Payload.NoOp()).id(),
@@ -347,7 +348,7 @@ class MachineActorTest {
         KIT.stop(machine);
         Blueprint<List<String>> blueprint = new Blueprint<>(
                 "till", SELF, Till.machine(), new TestCodec(), MachineSettings.DEFAULT.withHashEvery(hashEvery));
-        machine = KIT.spawn(MachineActor.create(context(), new Machine<>(blueprint, members)));
+        machine = KIT.spawn(MachineActor.create(context(), new Machine<>(blueprint, members), null, ""));
         introduce();
     }
 }

@@ -16,6 +16,7 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.format.MalformedException;
 import io.murmuration.actor.format.SnapshotFormat;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.transport.RemoteSender;
@@ -79,7 +80,15 @@ class SnapshotsActorTest {
     private final TestProbe<MachineMessage> machine = KIT.createTestProbe(MachineMessage.class);
     private final TestProbe<Wire> other = KIT.createTestProbe(Wire.class);
     private final CopyOnWriteArrayList<String> codingThreads = new CopyOnWriteArrayList<>();
-    private final SnapshotCoder coder = new SnapshotCoder(this::encode, this::decode, 10_000);
+    private final SnapshotCoder coder = new SnapshotCoder(
+            this::encode,
+            this::decode,
+            10_000,
+            image -> true,
+            (snapshot, previous) -> {
+                throw new MalformedException("The group has no predecessor.");
+            },
+            null);
     private CountDownLatch codingMay = new CountDownLatch(0);
 
     /** The parent has seen its Snapshots terminate. */

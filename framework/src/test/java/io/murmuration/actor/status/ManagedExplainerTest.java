@@ -12,6 +12,7 @@ import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.PeerNotices;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -71,7 +72,7 @@ final class ManagedExplainerTest {
                 log.leading());
         return Explainer.explain(situation
                 .replies()
-                .with(new StatusPart.OfLog(changed, PeerNotices.NONE))
+                .with(new StatusPart.OfLog(changed, PeerNotices.NONE, List.of()))
                 .with(new StatusPart.OfMachine(log.commit(), 0, true, copyingMillis >= 0, view)));
     }
 

@@ -4,6 +4,7 @@ import io.murmuration.Explanation;
 import io.murmuration.Finding;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StatusReplies;
+import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.Effect.AskLogPulse;
 import io.murmuration.core.election.Effect.AskMachinePulse;
@@ -175,9 +176,11 @@ public final class Situation {
                 gateway,
                 election.view(now),
                 logs.get("n1").view(now),
-                new StatusPart.OfMachine(applied, 0, hasState, false),
+                new StatusPart.OfMachine(applied, 0, hasState, false, ManagedView.EMPTY),
                 snapshots,
-                notices);
+                notices,
+                StatusPart.Contacts.NONE,
+                List.of());
     }
 
     List<String> sentences(Finding.Kind kind) {

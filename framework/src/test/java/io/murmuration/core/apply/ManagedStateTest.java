@@ -246,9 +246,10 @@ class ManagedStateTest {
         for (Action action : variants) {
             Scripted member = new Scripted();
             member.apply(member.proposed("same", action));
-            String hash = StateHash.of(member.image(), Till.CODEC, () -> false);
+            String hash = StateHash.of(member.image(), null, Till.CODEC, () -> false);
             member.restart();
-            assertThat(StateHash.of(member.image(), Till.CODEC, () -> false)).isEqualTo(hash);
+            assertThat(StateHash.of(member.image(), null, Till.CODEC, () -> false))
+                    .isEqualTo(hash);
             assertThat(member.image().shape()).isEqualTo(member.blueprint.shapeWithActions());
             chains.add(member.machine.chain());
             hashes.add(hash);

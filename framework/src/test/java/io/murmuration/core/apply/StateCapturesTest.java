@@ -61,7 +61,7 @@ class StateCapturesTest {
     }
 
     private static String hash(Image<?> image) {
-        return StateHash.of(image, Till.CODEC, () -> false);
+        return StateHash.of(image, null, Till.CODEC, () -> false);
     }
 
     @Test
@@ -151,7 +151,7 @@ class StateCapturesTest {
         Image<?> image =
                 new Image<>(EntryId.NONE, Till.MEMBERS, LogTime.START, 0, 0, Sessions.Table.EMPTY, new Object());
 
-        HashJob.Result result = new HashJob(image, false, Till.CODEC).run(() -> false);
+        HashJob.Result result = new HashJob(image, false, Till.CODEC, null).run(() -> false);
 
         assertThat(result.stage()).isEqualTo(Stage.FAILED);
         assertThat(result.detail()).startsWith("Its state cannot be hashed: Cannot encode");
