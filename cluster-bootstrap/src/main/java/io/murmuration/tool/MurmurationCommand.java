@@ -42,6 +42,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The {@code murmuration} command-line tool. It prints results to standard output and errors to standard error.
@@ -121,7 +122,12 @@ public final class MurmurationCommand implements Runnable {
         CommandLine root = new CommandLine(new MurmurationCommand());
         IParameterExceptionHandler usage = root.getParameterExceptionHandler();
         return root.setCaseInsensitiveEnumValuesAllowed(true)
-                .setParameterExceptionHandler((failure, arguments) -> {
+                .setParameterExceptionHandler((thrown, arguments) -> {
+                    // The value of an unknown option would otherwise be reported as an invalid parameter.
+                    List<String> unknown = thrown.getCommandLine().getUnmatchedArguments();
+                    ParameterException failure = unknown.isEmpty() || thrown instanceof UnmatchedArgumentException
+                            ? thrown
+                            : new UnmatchedArgumentException(thrown.getCommandLine(), unknown);
                     printJsonError(failure.getCommandLine(), List.of(arguments), "usage", failure.getMessage());
                     return usage.handleParseException(failure, arguments);
                 })

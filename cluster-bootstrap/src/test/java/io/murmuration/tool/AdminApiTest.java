@@ -162,6 +162,9 @@ final class AdminApiTest {
         CommandRun run = CommandRun.of((Object[]) line.split(" ")).exits(4);
 
         assertThat(run.json().path("code").asText()).isEqualTo("unauthorized");
+        String anonymous = command + " --group sums --url " + nodes.url("n1");
+        assertThat(CommandRun.of((Object[]) anonymous.split(" ")).exits(4).err())
+                .contains("--token-file");
     }
 
     @Test

@@ -255,4 +255,12 @@ final class RemoteCommandTest {
         assertThat(file).hasContent("the last good one");
         assertThat(directory.toFile().list()).containsExactly("backup");
     }
+
+    @Test
+    void namesAnUnknownOptionInsteadOfItsValue() {
+        assertThat(CommandRun.of("timers", "--service", "shop", "--url", url)
+                        .exits(2)
+                        .err())
+                .startsWith("Unknown option: '--service'");
+    }
 }

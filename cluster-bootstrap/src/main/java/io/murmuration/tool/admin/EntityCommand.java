@@ -24,7 +24,7 @@ public final class EntityCommand {
                 names = "--kind",
                 paramLabel = "NAME",
                 description = "The kind of entity. Default: the first, which has no name.")
-        private String kind = "";
+        String kind = "";
 
         @Option(
                 names = "--after",
@@ -67,6 +67,9 @@ public final class EntityCommand {
         @Override
         public Integer call() {
             Lookup entity = show("get", Output.object().put("key", key), Lookup.class);
+            if (!entity.exists() && kind.isEmpty()) {
+                output.hint("If the machine has several kinds of entity, select one with --kind.");
+            }
             return entity.exists() ? ExitCodes.FINE : ExitCodes.PROBLEM;
         }
     }

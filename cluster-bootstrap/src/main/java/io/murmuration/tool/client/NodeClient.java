@@ -263,7 +263,8 @@ public final class NodeClient {
         }
         String code = error.code();
         if (status == 401 || status == 403) {
-            return new CommandException(ExitCodes.UNAUTHORIZED, "unauthorized", url + ": " + error.error());
+            String remedy = error.error().contains("Bearer") ? " Pass it with --token-file." : "";
+            return new CommandException(ExitCodes.UNAUTHORIZED, "unauthorized", url + ": " + error.error() + remedy);
         } else if (code == null || status < 400) {
             return notAdminApi("HTTP " + status);
         }
