@@ -9,8 +9,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.bootstrap.health.ReplicaSurvey;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.Sharding;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorNotFound;
 import org.awaitility.Awaitility;
@@ -77,6 +80,25 @@ final class ShardedServiceIT {
             emptiesANode();
             drainsANodeThatIsDown();
             showsTheServiceOnANodeWithoutReplicas();
+        }
+    }
+
+    @Test
+    void ignoresAReplicaThatStopsWhileItIsAskedASecondTime() throws Exception {
+        try (AdminNodes started = new AdminNodes(root, "n1")) {
+            MurmurationNode node = started.start("n1");
+            node.start(sums(1));
+            node.start(counter("leaving"));
+            AtomicInteger looks = new AtomicInteger();
+            ReplicaSurvey<String> survey = new ReplicaSurvey<>(
+                    node.system(),
+                    (rules, replica) -> replica.group().equals("leaving") && looks.incrementAndGet() == 2
+                            ? Murmuration.get(node.system()).stop("leaving").thenApply(stopped -> "leaving")
+                            : CompletableFuture.completedStage(replica.group()),
+                    group -> !group.equals("leaving"));
+
+            assertThat(result(survey.run())).doesNotContain("leaving");
+            assertThat(looks).hasValue(2);
         }
     }
 

@@ -49,10 +49,11 @@ public record ReplicaSurvey<T>(
     private CompletionStage<List<Answer<T>>> secondLook(List<Answer<T>> first) {
         HealthRules rules = HealthRules.of(system);
         return all(stillRunning(first).stream()
-                .map(answer -> healthy.test(answer.value())
-                        ? CompletableFuture.completedStage(answer)
-                        : answer(rules, answer.replica()))
-                .toList());
+                        .map(answer -> healthy.test(answer.value())
+                                ? CompletableFuture.completedStage(answer)
+                                : answer(rules, answer.replica()))
+                        .toList())
+                .thenApply(this::stillRunning);
     }
 
     /** A replica that stops while it is being asked never answers, and so appears to have stalled. */
