@@ -1,5 +1,5 @@
 /**
- * Scripted simulation runs, in which only the script delivers messages and advances time.
+ * The simulator's built-in state machines and their workloads.
  *
  * <p>Internal: these types may change in any build.
  */
