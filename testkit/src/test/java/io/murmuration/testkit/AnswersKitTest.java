@@ -114,4 +114,29 @@ final class AnswersKitTest {
                     assertThat(kit.when(command).state()).isEqualTo(MACHINE.initial());
                 });
     }
+
+    @ParameterizedTest
+    @CsvSource({"request, $Echo threw", "answer, $Echo's answer threw"})
+    void anErrorNamesTheRequestedCommand(String failing, String expected) {
+        var machine = Entities.startingFrom(new Heard(""), Change.class, Change::key)
+                .on(Ask.class, (heard, ask, meta) -> Applied.of(heard).request("k", new Echo("other", ask.text())))
+                .on(Echo.class, (heard, echo, meta) -> {
+                    if (echo.text().equals("request")) {
+                        throw new IllegalStateException("broken");
+                    }
+                    return echo(heard, echo, meta);
+                })
+                .onAnswer(Echo.class, (heard, rows, echo, answer, meta) -> {
+                    throw new IllegalStateException("broken");
+                })
+                .on(Fill.class, (heard, fill, meta) -> Applied.of(heard))
+                .rejectingOnException()
+                .build();
+        var asked = StateMachineTestKit.of(ShardedGroup.of("s", machine, ShardSettings.ofShards(5)))
+                .given(new Ask("a", failing));
+
+        assertThatThrownBy(asked::deliverAll)
+                .hasMessageContainingAll(expected, "broken")
+                .hasMessageNotContaining("internal");
+    }
 }

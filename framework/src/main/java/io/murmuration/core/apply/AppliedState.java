@@ -687,7 +687,7 @@ public final class AppliedState<S> {
         } catch (TableFailed disk) {
             throw disk; // says nothing about the command, so a dry run must not reject it
         } catch (Throwable thrown) { // includes the checked exceptions of Kotlin, Scala and Lombok, and other Errors
-            throw FoldFailed.threw(group, meta.index(), command.getClass().getName(), thrown);
+            throw FoldFailed.threw(group, meta.index(), command, thrown);
         }
     }
 
@@ -749,8 +749,7 @@ public final class AppliedState<S> {
     private Reply commit(EntryId id, LogTime now, Folded<S> folded, @Nullable ReplyBatcher answers, Runnable removal) {
         String why = enforcesBacklog ? EventLimits.whyRefused(folded.actions(), allowsRows(members)) : null;
         if (why != null) {
-            throw FoldFailed.threw(
-                    group, id.index(), folded.command().getClass().getName(), Refusals.of(why));
+            throw FoldFailed.threw(group, id.index(), folded.command(), Refusals.of(why));
         }
         if (original != null && members.featureLevel() < FeatureLevel.CHECKED_REPLAY) {
             requireReleasedFormat(folded);
@@ -774,7 +773,7 @@ public final class AppliedState<S> {
             throw FoldFailed.threw(
                     group,
                     index,
-                    folded.command().getClass().getName(),
+                    folded.command(),
                     Refusals.of("Kinds, tables, indices and requests need feature level 6. Upgrade all members,"
                             + " and let them activate it."));
         }

@@ -4,6 +4,10 @@ import io.murmuration.core.apply.entities.UnreadableEntity;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Members;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.Response;
+import io.murmuration.machine.spi.Relayed;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +51,12 @@ public final class FoldFailed extends RuntimeException {
     }
 
     /** Creates the exception for a fold that threw, or returned an action that cannot be encoded. */
-    static FoldFailed threw(String group, long index, String command, Throwable cause) {
-        FoldFailed failure = new FoldFailed(group, index, command, "could not be folded", cause);
+    static FoldFailed threw(String group, long index, Object command, Throwable cause) {
+        Object own = command instanceof Relayed<?> relayed ? Objects.requireNonNull(relayed.command()) : command;
+        String name = own instanceof Response<?, ?> answer
+                ? answer.commandType().getName() + "'s answer"
+                : Request.unwrap(own).getClass().getName();
+        FoldFailed failure = new FoldFailed(group, index, name, "could not be folded", cause);
         failure.foldThrew = true;
         return failure;
     }

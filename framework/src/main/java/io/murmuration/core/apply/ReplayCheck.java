@@ -5,6 +5,7 @@ import io.murmuration.core.model.StoreRecord.ResultsNoted;
 import io.murmuration.core.model.StoreRecord.StateNoted;
 import io.murmuration.core.model.ValueDigests;
 import io.murmuration.core.model.text.Remedy;
+import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.spi.Relayed;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
@@ -71,6 +72,7 @@ final class ReplayCheck {
     void folded(Object command) {
         folds++;
         Object own = command instanceof Relayed<?> carrier ? Objects.requireNonNull(carrier.command()) : command;
+        own = own instanceof Carrier<?> request ? request.command() : own;
         commands.add(own instanceof Enum<?> constant ? constant.getDeclaringClass() : own.getClass());
     }
 
