@@ -1,7 +1,9 @@
 package io.murmuration.bootstrap;
 
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.server.RequestContext;
 import org.apache.pekko.http.scaladsl.server.RouteResult;
 import org.apache.pekko.management.HealthCheckRoutes;
@@ -12,12 +14,15 @@ import scala.concurrent.Future;
 
 /**
  * Serves Pekko Management's health checks for HEAD as well as GET. Pekko HTTP's {@code transparent-head-requests} would
- * do that too, but would also change every server of the application.
+ * do that too, but would also change every server of the application. Adds the cause to a failure of
+ * {@link ReadyCheck}.
  *
  * @since 0.3.0
  */
 public final class HealthRoutes implements ManagementRouteProvider {
     private final ManagementRouteProvider checks;
+    private final ReadyCheck ready;
+    private final String readyPath;
 
     /**
      * Creates the provider. Called by Pekko Management.
@@ -26,6 +31,8 @@ public final class HealthRoutes implements ManagementRouteProvider {
      */
     public HealthRoutes(ExtendedActorSystem system) {
         this.checks = new HealthCheckRoutes(system);
+        this.ready = new ReadyCheck(system);
+        this.readyPath = "/" + system.settings().config().getString("pekko.management.health-checks.readiness-path");
     }
 
     @Override
@@ -33,8 +40,24 @@ public final class HealthRoutes implements ManagementRouteProvider {
         Function1<RequestContext, Future<RouteResult>> forGet = checks.routes(settings);
         // The server still knows the method, and sends no body.
         return context -> forGet.apply(
-                context.request().method().equals(HttpMethods.HEAD)
-                        ? context.withRequest(context.request().withMethod(HttpMethods.GET))
-                        : context);
+                        context.request().method().equals(HttpMethods.HEAD)
+                                ? context.withRequest(context.request().withMethod(HttpMethods.GET))
+                                : context)
+                .map(
+                        result -> context.unmatchedPath().toString().equals(readyPath) ? withCause(result) : result,
+                        context.executionContext());
+    }
+
+    private RouteResult withCause(RouteResult result) {
+        if (!(result instanceof RouteResult.Complete done
+                && done.response().entity() instanceof HttpEntity.Strict body
+                && done.response().status().isFailure())) {
+            return result;
+        }
+        String cause =
+                ready.nodeProblem().orElse("A replica knows no leader or has a problem, or another check fails.");
+        String text = body.getData().utf8String() + "\n" + cause + " For details, run \"murmuration explain\".\n";
+        HttpResponse response = done.response();
+        return new RouteResult.Complete((org.apache.pekko.http.scaladsl.model.HttpResponse) response.withEntity(text));
     }
 }

@@ -4,6 +4,7 @@ import io.murmuration.Murmuration;
 import io.murmuration.actor.node.QuarantineStatus;
 import io.murmuration.bootstrap.health.HealthRules;
 import io.murmuration.bootstrap.health.ReplicaSurvey;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -35,22 +36,30 @@ public final class ReadyCheck implements Supplier<CompletionStage<Boolean>> {
 
     @Override
     public CompletionStage<Boolean> get() {
+        if (nodeProblem().isPresent()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        var typed = Adapter.toTyped(system);
+        return new ReplicaSurvey<Boolean>(
+                        typed, (now, replica) -> replica.status().thenApply(now::isHealthy), healthy -> healthy)
+                .run()
+                .thenApply(replicas -> !replicas.contains(false));
+    }
+
+    /** Anyone may call {@code /ready}, so this omits names and messages, which can hold the application's data. */
+    Optional<String> nodeProblem() {
         var typed = Adapter.toTyped(system);
         Murmuration murmuration = Murmuration.get(typed);
         if (QuarantineStatus.get(system).restartReason().isPresent()
                 || !murmuration.failed().isEmpty()) {
-            return CompletableFuture.completedFuture(false);
+            return Optional.of("This node must be restarted.");
         }
         HealthRules rules = HealthRules.of(typed);
         boolean begun = murmuration.hasGroups()
                 || !rules.services().isEmpty()
                 || !system.settings().config().getBoolean("murmuration.bootstrap.storage");
-        if (!begun || rules.problem().isPresent()) {
-            return CompletableFuture.completedFuture(false);
-        }
-        return new ReplicaSurvey<Boolean>(
-                        typed, (now, replica) -> replica.status().thenApply(now::isHealthy), healthy -> healthy)
-                .run()
-                .thenApply(replicas -> !replicas.contains(false));
+        return begun
+                ? rules.problem().map(details -> "A sharded service cannot serve on this node.")
+                : Optional.of("This node has not started any group.");
     }
 }
