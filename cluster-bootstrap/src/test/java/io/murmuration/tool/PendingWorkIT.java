@@ -258,6 +258,11 @@ final class PendingWorkIT {
             JsonNode item = json("n1", kind + " --group s-0-of-1").path("items").get(0);
             String id = item.path("id").asText();
             assertThat(item.path("error").asText("")).matches("|.*IOException.*");
+            assertThat(nodes.run("n1", kind + " --service s").exits(0).out()).contains(id, "group s-0-of-1");
+            assertThat(nodes.run("n1", kind + " discard --service s --confirm s", id)
+                            .exits(2)
+                            .err())
+                    .contains("Pass --group");
             assertThat(nodes.run("n1", kind + " discard --group s-placement --confirm s-placement", id)
                             .exits(1)
                             .err())

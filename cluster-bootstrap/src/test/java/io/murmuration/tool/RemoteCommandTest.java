@@ -258,9 +258,9 @@ final class RemoteCommandTest {
 
     @Test
     void namesAnUnknownOptionInsteadOfItsValue() {
-        assertThat(CommandRun.of("timers", "--service", "shop", "--url", url)
+        assertThat(CommandRun.of("timers", "--store", "shop", "--url", url)
                         .exits(2)
                         .err())
-                .startsWith("Unknown option: '--service'");
+                .startsWith("Unknown option: '--store'");
     }
 }

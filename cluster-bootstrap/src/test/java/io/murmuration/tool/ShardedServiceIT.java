@@ -73,8 +73,10 @@ final class ShardedServiceIT {
             declinesWhatThePlacementCannotAllow();
 
             MurmurationNode n4 = start("n4", "a");
+            assertThat(get("n4", "/ready").body()).contains("has not started any group");
             isNotReadyWithAnotherDefinition(n4);
             takesItsShare(n4);
+            listsThePendingWorkOfAllShards();
             movesOnlyLeaderships();
             result(plain.admin().transferLeadership("n1", LONG));
             emptiesANode();
@@ -99,6 +101,41 @@ final class ShardedServiceIT {
 
             assertThat(result(survey.run())).doesNotContain("leaving");
             assertThat(looks).hasValue(2);
+        }
+    }
+
+    @Test
+    void judgesAServiceApartFromOtherGroups() throws Exception {
+        try (AdminNodes started = new AdminNodes(root, "n1,n2")) {
+            nodes = started;
+            var sums = ShardedGroup.of(
+                    "sums",
+                    counter("any").machine(),
+                    AdminNodes.Add.class,
+                    add -> "key",
+                    ShardSettings.ofShards(1).withReplicationFactor(2));
+            MurmurationNode n1 = start("n1", "a");
+            n1.start(sums);
+            start("n2", "b").start(sums);
+            n1.start(counter("sums-alone"));
+
+            for (String command : List.of("status", "explain")) {
+                JsonNode report = nodes.run("n1", command + " --service sums --wait --timeout 40s --json")
+                        .exits(0)
+                        .json();
+                assertThat(report.findValuesAsText("group")).containsExactly("sums-0-of-1", "sums-placement");
+                nodes.run("n1", command).exits(1);
+                assertThat(nodes.run("n1", command + " --service sum").exits(2).err())
+                        .contains("n1 does not run");
+            }
+            String unready = get("n1", "/ready").body();
+            assertThat(unready).contains("knows no leader").doesNotContain("sums");
+            assertThat(nodes.follow("n1", unready, "explain").exits(1).out()).contains("sums-alone");
+
+            nodes.stop("n2");
+            eventually(() -> assertThat(
+                            nodes.run("n1", "status --service sums").exits(1).out())
+                    .contains("sums-0-of-1/n1:"));
         }
     }
 
@@ -146,6 +183,9 @@ final class ShardedServiceIT {
     private void isNotReadyWithAnotherDefinition(MurmurationNode n4) {
         assertThat(n4.start(sums(5)).ready()).failsWithin(LONG);
         assertThat(get("n4", "/ready").statusCode()).isEqualTo(500);
+        assertThat(get("n4", "/ready").body())
+                .contains("A sharded service cannot serve")
+                .doesNotContain("sums");
         assertThat(nodes.run("n4", "status").exits(1).out()).contains("5", "shards");
         result(Sharding.get(n4.system()).stop("sums"));
     }
@@ -169,6 +209,17 @@ final class ShardedServiceIT {
                         "murmuration_sharding_nodes{node=\"n4\",sharded_service=\"sums\",state=\"up\"} 4.0"));
         eventually(() ->
                 assertThat(own.find("murmuration.sharding.replicas").gauges()).anyMatch(gauge -> gauge.value() == 2));
+    }
+
+    private void listsThePendingWorkOfAllShards() {
+        for (String command : List.of("timers", "effects", "timers retry --all")) {
+            JsonNode all = nodes.run("n4,n1,n2,n3", command + " --service sums --json")
+                    .exits(0)
+                    .json();
+            assertThat(all.findValuesAsText("group"))
+                    .containsExactly("sums-0-of-4", "sums-1-of-4", "sums-2-of-4", "sums-3-of-4");
+        }
+        assertThat(nodes.run("n4", "timers --service sums").exits(1).out()).contains("0 of 0 timers", "add --discover");
     }
 
     private void movesOnlyLeaderships() {

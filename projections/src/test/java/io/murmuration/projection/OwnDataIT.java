@@ -95,6 +95,7 @@ final class OwnDataIT {
         String list = nodes.admin(0, "entity list --limit 3 --after p0");
         assertThat(JSON.readTree(list).findValuesAsText("key")).containsExactly("p1", "p10", "p100");
         assertThat(list).doesNotContain("\u001b", "\u009b");
+        assertThat(nodes.admin(1, "entity get nobody")).contains("--kind");
         Nodes.cli(4, "entity get p3 --url " + nodes.url(1));
     }
 

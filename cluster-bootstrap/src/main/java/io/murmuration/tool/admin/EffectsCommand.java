@@ -40,7 +40,10 @@ public final class EffectsCommand extends PendingCommand<EffectItem> {
                     return other;
                 }
             } catch (CommandException unavailable) {
-                output.progress(String.valueOf(unavailable.getMessage()));
+                // Most nodes of a large service have no replica of a given shard.
+                if (service == null || !unavailable.code().equals("unknown_group")) {
+                    output.progress(String.valueOf(unavailable.getMessage()));
+                }
             }
         }
         return first;

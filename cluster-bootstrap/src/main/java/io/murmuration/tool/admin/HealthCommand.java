@@ -11,7 +11,7 @@ import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.MemberDiscovery;
 import io.murmuration.tool.client.NodeClient;
-import io.murmuration.tool.client.RemoteCommand;
+import io.murmuration.tool.client.NodeClient.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Collects a report from each node, once or until all are healthy. */
-abstract class HealthCommand<G extends ReplicaHealth> extends RemoteCommand {
+abstract class HealthCommand<G extends ReplicaHealth> extends ServiceCommand {
     private static final Duration RETRY = Duration.ofMillis(250);
 
     @Option(names = "--wait", description = "Wait until all is healthy, by default for up to 5m.")
@@ -51,6 +51,7 @@ abstract class HealthCommand<G extends ReplicaHealth> extends RemoteCommand {
 
     @Override
     public final Integer call() {
+        checkService(service);
         while (true) {
             List<NodeClient> nodes = awaitNodes();
             Round round = new Round();
@@ -112,6 +113,23 @@ abstract class HealthCommand<G extends ReplicaHealth> extends RemoteCommand {
         }
     }
 
+    /** Keeps a service's groups, and the problems of the whole node. Unlike the placement, names need no quorum. */
+    private Response<NodeHealth<G>> ofService(NodeClient node, Response<NodeHealth<G>> report, String name) {
+        NodeHealth<G> all = report.value();
+        if (all.services() == null || !all.services().contains(name)) {
+            throw CommandException.unknown("unknown_service", all.node() + " does not run the service " + name + ".");
+        }
+        boolean healthy = all.why() == null && !Boolean.TRUE.equals(all.chainExpired());
+        for (int i = all.groups().size() - 1; i >= 0; i--) {
+            if (all.groups().get(i).group().matches(name + "-([0-9]+-of-[0-9]+|placement)")) {
+                healthy &= all.groups().get(i).healthy();
+            } else {
+                report.json().withArrayProperty("groups").remove(i);
+            }
+        }
+        return node.read(report.json().put("healthy", healthy), NodeHealth.class, type);
+    }
+
     /** The answers to one request to each node. */
     private final class Round {
         private final ArrayNode documents = Output.object().arrayNode();
@@ -124,6 +142,7 @@ abstract class HealthCommand<G extends ReplicaHealth> extends RemoteCommand {
             ObjectNode json = documents.addObject().put("url", node.url());
             try {
                 var report = report(node, type, wait ? statusTimeout() : timeout());
+                report = service == null ? report : ofService(node, report, service);
                 json.setAll(report.json());
                 add(report.value());
             } catch (CommandException failure) {

@@ -1,26 +1,28 @@
 package io.murmuration.tool.admin;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.PendingPage;
+import io.murmuration.machine.internal.Refusals;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
 import io.murmuration.tool.client.NodeClient.Response;
-import io.murmuration.tool.client.RemoteCommand;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** What the {@code timers} and {@code effects} commands share: listing a page, and retrying or discarding an item. */
-abstract class PendingCommand<T> extends RemoteCommand {
+abstract class PendingCommand<T> extends ServiceCommand {
     enum Action {
         LIST,
         RETRY,
@@ -79,12 +81,34 @@ abstract class PendingCommand<T> extends RemoteCommand {
 
     @Override
     public final Integer call() {
-        String name = action.name().toLowerCase(Locale.ROOT);
-        requireFittingArguments("\"" + noun + "s " + name + "\"");
+        checkService(service);
+        requireFittingArguments("\"" + noun + "s " + action.name().toLowerCase(Locale.ROOT) + "\"");
+        List<NodeClient> nodes = connection.open();
+        boolean fine = service == null ? inGroup(nodes, output::document) : inService(nodes);
+        return fine ? ExitCodes.FINE : ExitCodes.PROBLEM;
+    }
+
+    private boolean inService(List<NodeClient> nodes) {
+        ObjectNode all = Output.object().put("service", service);
+        ArrayNode results = all.putArray("groups");
+        List<String> shards = firstAnswer(nodes, this::shards);
+        List<String> withoutWork = new ArrayList<>();
+        List<String> failed = inEach(shards, () -> inGroup(nodes, results::add), (group, why) -> {
+            output.line("Group %s: %s", group, why);
+            results.addObject().put("group", group).put("why", why);
+            if (why.equals(Refusals.NONE_SET_ASIDE)) {
+                withoutWork.add(group);
+            }
+        });
+        output.document(all);
+        return withoutWork.containsAll(failed);
+    }
+
+    private boolean inGroup(List<NodeClient> nodes, Consumer<ObjectNode> result) {
         if (action == Action.LIST) {
-            return list(source(connection.open()));
+            return list(source(nodes), result);
         }
-        Target target = locate(connection.open());
+        Target target = locate(nodes);
         String what = all() ? "the " + noun + "s that were set aside" : noun + " " + id;
         if (action == Action.DISCARD) {
             requireConfirmed(
@@ -94,9 +118,10 @@ abstract class PendingCommand<T> extends RemoteCommand {
         }
         ObjectNode body =
                 all() ? Output.object().put("all", true) : Output.object().put("id", id);
-        change(target.node(), target.path(noun + "s/" + name), body, Completed.class);
+        String path = target.path(noun + "s/" + action.name().toLowerCase(Locale.ROOT));
+        result.accept(changeQuietly(target.node(), path, body, Completed.class).json());
         output.line("%s %s in group %s.", action == Action.RETRY ? "Retrying" : "Discarded", what, target.group());
-        return ExitCodes.FINE;
+        return true;
     }
 
     private void requireFittingArguments(String command) {
@@ -109,10 +134,12 @@ abstract class PendingCommand<T> extends RemoteCommand {
                     + group().map(" --group "::concat).orElse("") + "\" lists them.");
         } else if (action != Action.LIST && (limit != null || after != null)) {
             throw CommandException.unusable(command + " takes neither --limit nor --after.");
+        } else if (service != null && (id != null || after != null)) {
+            throw CommandException.unusable("An ID or position belongs to one shard. Pass --group, not --service.");
         }
     }
 
-    private int list(Target target) {
+    private boolean list(Target target, Consumer<ObjectNode> result) {
         List<String> query = new ArrayList<>();
         if (limit != null) {
             query.add("limit=" + limit);
@@ -133,14 +160,15 @@ abstract class PendingCommand<T> extends RemoteCommand {
                 page.items().size(), page.total(), noun, target.group(), node, page.index());
         remark(page);
         if (page.next() != null) {
-            output.line("For the next page, use --after %s", page.next());
+            String shard = service == null ? "" : "--group " + target.group() + " ";
+            output.line("For the next page, use %s--after %s", shard, page.next());
         }
-        output.document(json);
+        result.accept(json);
         if (page.why() == null) {
-            return ExitCodes.FINE;
+            return true;
         }
         output.line("This list may be out of date, because %s is not healthy. %s", node, page.why());
-        return ExitCodes.PROBLEM;
+        return false;
     }
 
     /** Rounds a time down to its largest unit of which there are at least two. */

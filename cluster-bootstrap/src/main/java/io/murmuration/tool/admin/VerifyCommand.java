@@ -4,20 +4,15 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.EntityTable;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Verified;
-import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServicePlacement;
 import io.murmuration.machine.internal.Refusals;
-import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
-import io.murmuration.tool.client.RemoteCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** The {@code murmuration verify} command. */
 @Command(
@@ -26,15 +21,9 @@ import picocli.CommandLine.Option;
                 + " and checks indices against their rows."
                 + " Exits with 1 if a member differs or does not answer. For each group, the"
                 + " default timeout is 5m, and 1m more for each million entities or 250 MB.")
-public final class VerifyCommand extends RemoteCommand {
+public final class VerifyCommand extends ServiceCommand {
     /** Rows are not counted, so this many bytes stand for an entity. */
     private static final int BYTES_PER_ENTITY = 250;
-
-    @Option(
-            names = "--service",
-            paramLabel = "NAME",
-            description = "Verify all groups of a sharded service; list its nodes in --url, or add --discover.")
-    private @Nullable String service;
 
     private long entities;
 
@@ -56,32 +45,15 @@ public final class VerifyCommand extends RemoteCommand {
         return consistent ? ExitCodes.FINE : ExitCodes.PROBLEM;
     }
 
-    /** Verifies one group at a time, to bound the load, and continues after one that fails. */
     private boolean verifyService(List<NodeClient> nodes, String name) {
-        List<String> groups = firstAnswer(nodes, node -> groupsOf(node, name));
+        List<String> groups = new ArrayList<>(firstAnswer(nodes, this::shards));
+        groups.add(name + "-placement");
         ObjectNode all = Output.object().put("service", name);
         ArrayNode results = all.putArray("groups");
-        List<String> failed = new ArrayList<>();
-        for (String group : groups) {
-            continueWith(group);
-            try {
-                if (!verify(locate(nodes), results::add)) {
-                    failed.add(group);
-                }
-            } catch (CommandException failure) {
-                if (isFinal(failure)) {
-                    throw failure;
-                }
-                String why = failure.getMessage()
-                        + (failure.code().equals("unknown_group")
-                                ? " List all nodes in --url, or add --discover."
-                                : "");
-                output.line("Group %s is not verified. %s", group, why);
-                results.addObject().put("group", group).put("consistent", false).put("why", why);
-                failed.add(group);
-            }
-            output.line("");
-        }
+        List<String> failed = inEach(groups, () -> verify(locate(nodes), results::add), (group, why) -> {
+            output.line("Group %s is not verified. %s", group, why);
+            results.addObject().put("group", group).put("consistent", false).put("why", why);
+        });
         output.line(
                 "Service %s: %d of %d groups are consistent.%s",
                 name,
@@ -90,17 +62,6 @@ public final class VerifyCommand extends RemoteCommand {
                 failed.isEmpty() ? "" : " See above for " + String.join(", ", failed) + ".");
         output.document(all.put("consistent", failed.isEmpty()));
         return failed.isEmpty();
-    }
-
-    private List<String> groupsOf(NodeClient node, String name) {
-        List<String> groups = new ArrayList<>();
-        ServicePlacement placement = node.get("services/" + name, ServicePlacement.class, statusTimeout());
-        placement.shards().forEach(shard -> groups.add(shard.group()));
-        if (groups.isEmpty() || !groups.stream().allMatch(RemoteCommand::isGroupName)) {
-            throw node.notAdminApi("unexpected JSON");
-        }
-        groups.add(name + "-placement");
-        return groups;
     }
 
     /** Passes the node's JSON on, and returns whether the group is consistent. */

@@ -5,6 +5,7 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.Refusals;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -55,7 +56,7 @@ final class Interventions {
 
     private static Reply retryAll(Timers timers) {
         if (timers.setAsideCount() == 0) {
-            return new Reply.Declined("No timer is set aside.");
+            return new Reply.Declined(Refusals.NONE_SET_ASIDE);
         }
         timers.retryAll();
         return Reply.Replied.VOID;
