@@ -157,6 +157,7 @@
     <test.jit>${test.jit.c1}</test.jit>
     <!-- How many JVMs run a module's *Test classes, most of which use one thread. -->
     <test.unit.forks>2</test.unit.forks>
+    <test.unit.seconds>900</test.unit.seconds>
     <!-- How many JVMs run the *IT classes with the tag "parallel". -->
     <test.parallel.forks>2</test.parallel.forks>
     <surefire.reports>${project.build.directory}/surefire-reports</surefire.reports>
@@ -528,7 +529,7 @@
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.tags}</groups>
             <!-- A backstop for a test that ignores its own timeout. -->
-            <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>${test.unit.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>junit.jupiter.execution.timeout.default = 60 s</configurationParameters>
             </properties>
@@ -939,7 +940,8 @@
       <properties>
         <test.tags>slow</test.tags>
         <staging.phase>pre-integration-test</staging.phase>
-        <!-- The seed search runs long enough for C2. -->
+        <!-- The seed search takes about 25 minutes on two slow cores, which is also long enough for C2. -->
+        <test.unit.seconds>4800</test.unit.seconds>
         <test.jit/>
       </properties>
     </profile>

@@ -127,6 +127,7 @@ final class SeedSearchTest {
 
     @Test
     @Tag("slow")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void holdsInTheRemainingSeedsWithEntities() throws InterruptedException {
         searchMachine("ENTITIES", ENTITIES_EXTENDED_SEEDS + 1, SEEDS / 2, 0);
     }
@@ -145,7 +146,6 @@ final class SeedSearchTest {
 
     @Test
     @Tag("slow")
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void holdsInMoreSeedsWithRowsIndicesAndAnswers() throws InterruptedException {
         searchMachine("TABLES", 11, SEEDS / 10, 0);
         searchMachine("SHARDED_TABLES", 1, SEEDS / 100, 2);
@@ -159,7 +159,6 @@ final class SeedSearchTest {
 
     @Test
     @Tag("slow")
-    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void holdsInMoreSeedsWithAFeed() throws InterruptedException {
         searchMachine("FEED", 7, SEEDS / 10, 0);
         searchMachine("SHARDED_FEED", 1, SEEDS / 100, 0);
