@@ -126,6 +126,8 @@ final class MovedNodeIT {
             members.forEach(node -> node.awaitReady(LONG));
             await().atMost(LONG)
                     .until(() -> TallyNodes.answer(n3, "places").split(",(?=\\d)", -1).length == members.size());
+            // A node that is still joining repeats its request, and the new cluster would admit it.
+            await().atMost(LONG).until(() -> TallyNodes.answer(n3, "cluster-status"), "Up"::equals);
             assertThat(TallyNodes.answer(n3, "add before 60s")).isEqualTo("done 1");
             n1.kill();
             n2.kill();

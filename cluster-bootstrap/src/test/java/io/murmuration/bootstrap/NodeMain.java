@@ -26,7 +26,13 @@ final class NodeMain {
                 JvmChild.endWithParent();
             } else {
                 Replica<Tally> tally = node.start(Group.of("tally", Tally.machine()));
-                JvmChild.serve(request -> request.equals("places") ? places(node) : answer(tally, request));
+                JvmChild.serve(request -> switch (request) {
+                    case "places" -> places(node);
+                    case "cluster-status" ->
+                        CompletableFuture.completedStage(
+                                Cluster.get(node.system()).selfMember().status().toString());
+                    default -> answer(tally, request);
+                });
             }
             JvmChild.ready("");
         });
