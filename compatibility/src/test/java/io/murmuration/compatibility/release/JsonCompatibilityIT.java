@@ -100,8 +100,11 @@ final class JsonCompatibilityIT {
     @Tag("slow")
     void reportsAFieldThatTheAdminApiHasRenamed(@TempDir Path changed) throws Exception {
         String source = Files.readString(Release.CHECKOUT.resolve(
-                "cluster-bootstrap/src/main/java/io/murmuration/bootstrap/admin/Documents.java"));
-        Path file = Files.writeString(changed.resolve("Documents.java"), source.replace("\"logBytes\"", "\"size\""));
+                "cluster-bootstrap/src/main/java/io/murmuration/bootstrap/admin/json/GroupDocuments.java"));
+        String renamed = source.replace(
+                "long logBytes,", "@com.fasterxml.jackson.annotation.JsonProperty(\"size\") long logBytes,");
+        assertThat(renamed).isNotEqualTo(source);
+        Path file = Files.writeString(changed.resolve("GroupDocuments.java"), renamed);
         Release.run(
                 "javac",
                 List.of(
