@@ -1,6 +1,5 @@
 package io.murmuration.machine;
 
-import io.murmuration.machine.internal.Refusals;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -27,7 +26,7 @@ public record KeyRange(String from, Optional<String> until, int limit) {
         requireUnicode(from);
         until.ifPresent(KeyRange::requireUnicode);
         if (limit < 1) {
-            throw new IllegalArgumentException(Refusals.INVALID_KEY_LIMIT + limit + "; " + Refusals.LIMIT_TOO_LOW);
+            throw new IllegalArgumentException("The limit of a page is " + limit + "; it must be at least 1.");
         }
         limit = Math.min(limit, LIMIT_MAX);
     }

@@ -123,7 +123,7 @@ final class Failures {
         } else if (isRefusedQuery(failure, Refusals.INDEX_NOT_READY)) {
             warn(source, failure);
             return retry(Code.UNAVAILABLE, outcome, "An index that this query needs is being built.");
-        } else if (hasInvalidRange(failure) && outcome != Outcome.APPLIED) {
+        } else if (isRefusedQuery(failure, Refusals.INVALID_RANGE) && outcome != Outcome.APPLIED) {
             return Problem.of(Code.INVALID, Refusals.INVALID_RANGE + " " + rangeRemedy(failure));
         } else if (failure instanceof NotAppliedException.QueryFailed || (wrongRequest && outcome == Outcome.APPLIED)) {
             warn(source, failure);
@@ -143,10 +143,6 @@ final class Failures {
     private static boolean isRefusedQuery(NotAppliedException failure, String code) {
         return failure instanceof NotAppliedException.QueryFailed
                 && String.valueOf(failure.getMessage()).contains(code);
-    }
-
-    private static boolean hasInvalidRange(NotAppliedException failure) {
-        return isRefusedQuery(failure, Refusals.INVALID_RANGE) || isRefusedQuery(failure, Refusals.INVALID_KEY_LIMIT);
     }
 
     private static String rangeRemedy(NotAppliedException failure) {

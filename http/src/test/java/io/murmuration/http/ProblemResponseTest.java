@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmuration.NotAppliedException;
-import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Table;
 import org.junit.jupiter.api.Test;
 
 /** The problems with which an application's own routes answer. */
 final class ProblemResponseTest {
     @Test
     void aLimitOfZeroIsTheCallersMistake() {
-        Throwable refusal = catchThrowable(() -> KeyRange.all().limitedTo(0));
+        Throwable refusal =
+                catchThrowable(() -> Table.of("orders", String.class).all().limitedTo(0));
 
         ProblemResponse response = ProblemResponse.of(
                         new NotAppliedException.QueryFailed(refusal.toString()), "/orders")

@@ -17,9 +17,6 @@ public final class Refusals {
     /** Follows {@link #INVALID_RANGE} if the position is the cause. */
     public static final String INVALID_POSITION = "Pass the \"next\" of the previous page unchanged.";
 
-    /** Begins the refusal of a key range's limit. */
-    public static final String INVALID_KEY_LIMIT = "The limit of a page is ";
-
     /** Declines to retry all timers. */
     public static final String NONE_SET_ASIDE = "No timer is set aside.";
 
