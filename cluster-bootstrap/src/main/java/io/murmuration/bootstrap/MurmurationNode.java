@@ -25,7 +25,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.SpawnProtocol;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +66,7 @@ public final class MurmurationNode implements AutoCloseable {
     private MurmurationNode(ActorSystem<SpawnProtocol.Command> system, @Nullable Consumer<String> onFailure) {
         this.system = system;
         this.onFailure = onFailure;
-        this.deadline = new StopDeadline((ExtendedActorSystem) system.classicSystem());
+        this.deadline = new StopDeadline(system);
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,13 +37,18 @@ final class StopDeadline {
             "end a shutdown that hangs", "The node may keep its ports and its data directory until the process exits.");
 
     private final ExtendedActorSystem system;
+    private final CompletableFuture<?> terminated;
     private final AtomicBoolean begun = new AtomicBoolean();
     private final CompletableFuture<Done> inLastPhase = new CompletableFuture<>();
     private final CompletableFuture<Done> released = new CompletableFuture<>();
 
     /** Also bounds the last phase of a shutdown that the node did not begin, as after SIGTERM or its removal. */
-    StopDeadline(ExtendedActorSystem system) {
-        this.system = system;
+    StopDeadline(ActorSystem<?> typed) {
+        this.system = (ExtendedActorSystem) typed.classicSystem();
+        // Users see the typed system's future. It may complete after the classic one, or earlier if they cancel it.
+        this.terminated = CompletableFuture.allOf(
+                system.getWhenTerminated().toCompletableFuture(),
+                typed.getWhenTerminated().toCompletableFuture());
         CoordinatedShutdown.get(system).addTask(LAST_PHASE, "murmuration-stop-deadline", () -> {
             inLastPhase.complete(Done.done());
             if (system.settings().config().getBoolean("pekko.coordinated-shutdown.terminate-actor-system")) {
@@ -74,7 +80,6 @@ final class StopDeadline {
     }
 
     private void awaitTermination() throws TimeoutException {
-        CompletableFuture<?> terminated = system.getWhenTerminated().toCompletableFuture();
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
         Duration last = Duration.ofNanos(shutdown.timeout(LAST_PHASE).toNanos());
         Duration earlier = Duration.ofNanos(shutdown.totalTimeout().toNanos()).minus(last);

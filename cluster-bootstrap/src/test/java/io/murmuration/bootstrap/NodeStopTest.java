@@ -4,6 +4,7 @@ import static io.murmuration.bootstrap.LocalNodes.LONG;
 import static io.murmuration.bootstrap.LocalNodes.add;
 import static io.murmuration.bootstrap.LocalNodes.result;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import scala.concurrent.ExecutionContext;
 
 /** Tests that a node stops whatever holds it up, and that the next one can take its ports and its data directory. */
 @Timeout(180)
@@ -117,6 +119,27 @@ final class NodeStopTest {
 
         assertThat(node.system().getWhenTerminated()).isCompleted();
         assertThat(add(start("n1").start(nodes.counter("other")))).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("extended")
+    void stopCompletesOnlyAfterTheSystemReportsItsTermination() {
+        MurmurationNode node = start("n1");
+        CompletableFuture<Done> terminated = node.system().getWhenTerminated().toCompletableFuture();
+        CompletableFuture<Boolean> terminatedAtStop = new CompletableFuture<>();
+        // Scala runs the newest callback first, so this delays the typed system's future but not the classic system's.
+        node.system()
+                .whenTerminated()
+                .onComplete(
+                        done -> terminatedAtStop
+                                .copy()
+                                .completeOnTimeout(true, 1, SECONDS)
+                                .join(),
+                        ExecutionContext.fromExecutor(Runnable::run));
+
+        result(node.stop().thenRun(() -> terminatedAtStop.complete(terminated.isDone())));
+
+        assertThat(terminatedAtStop).isCompletedWithValue(true);
     }
 
     @Test
