@@ -61,7 +61,8 @@ final class ElectionMutants {
                                 "core/election/VoteRule.java",
                                 "ballot.votedFor() == null || ballot.votedFor().equals(candidate);",
                                 "true;")
-                        .caughtBy("ONE_VOTE", "BALLOT_FIRST", "ELECTION_SAFETY"),
+                        .caughtBy("ONE_VOTE", "BALLOT_FIRST", "ELECTION_SAFETY")
+                        .from(9),
                 Mutant.of(
                                 "vote lost in replay",
                                 "journal replay",
@@ -99,7 +100,8 @@ final class ElectionMutants {
                                 "core/model/EntryId.java",
                                 "return term != other.term ? term > other.term : index >= other.index;",
                                 "return true;")
-                        .caughtBy("LEADER_COMPLETENESS", "STATE_MACHINE_SAFETY", "CORE: The leader holds"),
+                        .caughtBy("LEADER_COMPLETENESS", "STATE_MACHINE_SAFETY", "CORE: The leader holds")
+                        .from(8),
                 Mutant.of("vote counted twice", "§5.2", "a duplicate reply lets a minority elect a leader")
                         .patch(CAMPAIGN, "private boolean asked;", "private boolean asked; private int replies = 1;")
                         .patch(
@@ -210,7 +212,8 @@ final class ElectionMutants {
                                 "thesis 9.6",
                                 "two simultaneous pre-candidates block each other")
                         .patch(ROLES, "() -> leadership != null);", "() -> leadership != null || campaign != null);")
-                        .caughtBy("LIVENESS"),
+                        .caughtBy("LIVENESS")
+                        .from(5),
                 Mutant.of("election timeouts not randomized", "§5.2", "nodes repeatedly campaign at the same time")
                         .patch(
                                 "core/election/ElectionTimer.java",

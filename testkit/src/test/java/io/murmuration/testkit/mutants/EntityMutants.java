@@ -104,7 +104,8 @@ final class EntityMutants {
                                 "throw disk; // says nothing",
                                 "throw FoldFailed.threw(group, meta.index(), \"\", disk); // says nothing")
                         .withEntities("DAMAGED_TABLE")
-                        .caughtBy("REJECTION_STANDS", "CORE"),
+                        .caughtBy("REJECTION_STANDS", "CORE")
+                        .from(6),
                 Mutant.of("last rows of a snapshot not imported", SOURCE, "a table that moves to disk loses entities")
                         .patch(
                                 WORKING,
@@ -123,14 +124,16 @@ final class EntityMutants {
                                 "return snapshots.finishImport(envelope, table);",
                                 "table.dropBatch(); return snapshots.finishImport(envelope, table);")
                         .withEntities("CUT")
-                        .caughtBy("SAME_STATE", "TRUE_READ"),
+                        .caughtBy("SAME_STATE", "TRUE_READ")
+                        .from(7),
                 Mutant.of("earlier chunk served again", SOURCE, "no download completes")
                         .patch(
                                 "actor/table/ChunkReader.java",
                                 "return next(position, length);",
                                 "next(position, length); return position.kept().firstEntry().getValue();")
                         .withEntities("CUT")
-                        .caughtBy("LIVENESS"),
+                        .caughtBy("LIVENESS")
+                        .from(31),
                 Mutant.of("successor folded before its last rows", SOURCE, "a member of a recovered group diverges")
                         .patch(SNAPSHOTS, "must find every row. disk.endImport();", "must find every row.")
                         .withEntities("LOST_MAJORITY")
@@ -138,7 +141,8 @@ final class EntityMutants {
                 Mutant.of("successor's index in its checkpoint", SOURCE, "a member of a recovered group cannot restart")
                         .patch(SNAPSHOTS, "-> checkpoint[0]", "-> disk.checkpoint(image.last().index())")
                         .withEntities("LOST_MAJORITY", "RESTORE_BACKUP")
-                        .caughtBy("TABLE_INTACT"));
+                        .caughtBy("TABLE_INTACT")
+                        .from(5));
     }
 
     static List<Mutant> resources() {
@@ -168,11 +172,13 @@ final class EntityMutants {
                 Mutant.of("replaced table stays open", SOURCE, "each install leaks a table")
                         .patch(SNAPSHOTS, "earlier.forEach(this::discard);", "")
                         .withEntities("CUT")
-                        .caughtBy("TABLE_BOUNDED"),
+                        .caughtBy("TABLE_BOUNDED")
+                        .from(7),
                 Mutant.of("served snapshot stays open", SOURCE, "each transfer leaks a table and its cursors")
                         .patch("actor/driver/TableTransfers.java", "reads.addAction(served.chunks()::close);", "")
                         .withEntities("CUT")
-                        .caughtBy("TABLE_BOUNDED"));
+                        .caughtBy("TABLE_BOUNDED")
+                        .from(16));
     }
 
     static List<Mutant> memory() {
@@ -184,7 +190,8 @@ final class EntityMutants {
                 Mutant.of("replay ignores its share", SOURCE, "a restart exhausts the heap")
                         .patch(MACHINE, "writeUncheckedChanges();", "")
                         .withEntities("CRASH")
-                        .caughtBy("TABLE_BOUNDED"),
+                        .caughtBy("TABLE_BOUNDED")
+                        .from(13),
                 Mutant.of("folds ignore the node's excess", SOURCE, "many shards exhaust the heap")
                         .patch(MACHINE, "!memory.admits(TableMemory.Use.CHANGES)", "count < 0")
                         .caughtByUnitTest(TEST + "foldsWaitWhileOtherGroupsExceedTheirShares"),

@@ -30,7 +30,8 @@ final class FeedMutants {
                                 "page.presence() != Presence.RETAINED",
                                 "page.presence() == Presence.LOST")
                         .withFaults(FEED + "CRASH")
-                        .caughtBy("EVENT_ONCE"),
+                        .caughtBy("EVENT_ONCE")
+                        .from(13),
                 Mutant.of("lost offset continues", SOURCE, "a consumer mixes two histories")
                         .patch(
                                 "actor/feed/FeedCursor.java",
@@ -56,7 +57,7 @@ final class FeedMutants {
                 Mutant.of("idle projection trusts its target", SOURCE, "it keeps the events of a lost history")
                         .patch("actor/feed/ProjectionWorker.java", "target.opensFreely() &&", "false &&")
                         .withFaults(SHARDS + FEED + "RESTORE_BACKUP,LOST_MAJORITY")
-                        .from(38)
+                        .from(87)
                         .caughtBy("EVENT_ONCE"),
                 Mutant.of(
                                 "idle shard keeps an owner that is gone",

@@ -56,7 +56,7 @@ final class ImageMutants {
                                 "thesis 6.3",
                                 "a Gateway instance gets two sessions after a restore")
                         .patch(SESSIONS, "byGatewayId.put(each.life(), each.session());", "")
-                        .from(45)
+                        .from(74)
                         .caughtBy(DIVERGED, "LIVENESS", "SAME_STATE"),
                 Mutant.of("log time not restored", "log time", "log time resets after a restore")
                         .patch(APPLIED_STATE, "time = image.time();", "time = LogTime.START;")

@@ -36,11 +36,13 @@ final class IncidentMutants {
                 Mutant.of("uncommitted tail treated as a fork", "forks", "an ordinary leader change halts the group")
                         .patch(FORKS, "return state.tail().id(state.commit());", "return state.tail().last();")
                         .withFaults("LATEST_LEVEL", "CUT", "CRASH")
-                        .caughtBy("CORE: knows to be committed"),
+                        .caughtBy("CORE: knows to be committed")
+                        .from(7),
                 Mutant.of("read served before replay", "forks", "a local read after a restart sees an old state")
                         .patch("core/apply/Machine.java", "reads.read(Math.max(index, readsFrom),", "reads.read(index,")
                         .withFaults("LATEST_LEVEL", "CRASH", "SLOW_MAILBOX")
-                        .caughtBy("COMMIT_SURVIVES"));
+                        .caughtBy("COMMIT_SURVIVES")
+                        .from(6));
     }
 
     static List<Mutant> groups() {

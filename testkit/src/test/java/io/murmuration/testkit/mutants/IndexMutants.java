@@ -26,18 +26,21 @@ final class IndexMutants {
                                 "stored.phase() != Catalog.Phase.DROPPING",
                                 "stored.phase() == Catalog.Phase.COMPLETE")
                         .withFaults(TABLES + "UPGRADE")
-                        .caughtBy("INDEX_MATCHES"),
+                        .caughtBy("INDEX_MATCHES")
+                        .from(9),
                 Mutant.of("build skips a row between steps", SOURCE, "a complete index lacks rows")
                         .patch("machine/internal/Maintenance.java", "CellKeys.after(next.key())", "next.key()")
                         .withFaults(TABLES + "UPGRADE")
-                        .caughtBy("INDEX_MATCHES"),
+                        .caughtBy("INDEX_MATCHES")
+                        .from(6),
                 Mutant.of("generation forgotten too early", SOURCE, "an entity that was created again loses its rows")
                         .patch(
                                 "machine/internal/CellWriter.java",
                                 "Space.ROW.key(table.name(), entity), any",
                                 "Space.GARBAGE.key(table.name(), entity), any")
                         .withFaults(TABLES + "LOSS")
-                        .caughtBy("LAW"),
+                        .caughtBy("LAW")
+                        .from(6),
                 Mutant.of("rejection keeps its rows", SOURCE, "a rejected command takes effect")
                         .patch("machine/EntityFold.java", "rows.rollBack();", "")
                         .withFaults(TABLES + "LOSS")
@@ -67,7 +70,8 @@ final class IndexMutants {
                                 "response.status() == Response.Status.ABANDONED",
                                 "response.status() == Response.Status.DISCARDED")
                         .withFaults(TABLES + "LOSS")
-                        .caughtBy("ANSWER_ONCE"),
+                        .caughtBy("ANSWER_ONCE")
+                        .from(22),
                 Mutant.of("second answer applied", SOURCE, "a discarded request is answered twice")
                         .patch("machine/AnswerFolds.java", "!pending.exists()", "false")
                         .caughtByUnitTest("io.murmuration.machine.RowsTest"

@@ -32,7 +32,7 @@ final class LogMutants {
                                 "fence rule F2, §5.1",
                                 "an old leader's entries are accepted after the fence has moved")
                         .patch(LOG, "if (request.term() < fence) {", "if (request.term() < 0) {")
-                        .from(15)
+                        .from(21)
                         .caughtBy(
                                 "CORE: Election safety",
                                 "CORE: At most one leader",
@@ -76,7 +76,8 @@ final class LogMutants {
                                 APPEND,
                                 "if (id.index() > tail.base().index() && tail.term(id.index()) != id.term()) {",
                                 "if (id.index() > tail.base().index() && tail.term(id.index()) > id.term()) {")
-                        .caughtBy("COMMITTED_IS_DURABLE", "STATE_MACHINE_SAFETY", "LOG_MATCHING", "LIVENESS"),
+                        .caughtBy("COMMITTED_IS_DURABLE", "STATE_MACHINE_SAFETY", "LOG_MATCHING", "LIVENESS")
+                        .from(8),
                 Mutant.of("stale append truncates", "figure 2", "an old or short append deletes the entries after it")
                         .patch(
                                 FOLLOWER,
@@ -89,7 +90,8 @@ final class LogMutants {
                                 "private static long message(List<Entry> entries)"
                                         + " { return entries.get(entries.size() - 1).index(); }"
                                         + " private void acknowledge(Waiting reply) {")
-                        .caughtBy("CORE: Nothing at or below the commit index", "COMMITTED_IS_DURABLE"),
+                        .caughtBy("CORE: Nothing at or below the commit index", "COMMITTED_IS_DURABLE")
+                        .from(7),
                 Mutant.of(
                                 "stale append truncates committed entries",
                                 "figure 2",
@@ -111,7 +113,8 @@ final class LogMutants {
                                 "CORE: after the end",
                                 "CORE: out of bounds",
                                 "LEADER_COMPLETENESS",
-                                "LIVENESS"),
+                                "LIVENESS")
+                        .from(7),
                 Mutant.of(
                                 "pipelined appends share one previous entry",
                                 "§5.3",
@@ -165,7 +168,7 @@ final class LogMutants {
                                 FOLLOWER,
                                 "CommitRule.heard(state.commit(), message.commit(), verified);",
                                 "CommitRule.heard(state.commit(), message.commit(), tail.lastIndex());")
-                        .from(15)
+                        .from(21)
                         .caughtBy(
                                 "STATE_MACHINE_SAFETY", "CORE: The leader holds", "CORE: would replace the committed"),
                 Mutant.of(
@@ -228,14 +231,15 @@ final class LogMutants {
                                 FOLLOWER,
                                 "acknowledge(new Waiting(from.node(), message.sequence(), acknowledged));",
                                 "acknowledge(new Waiting(from.node(), message.sequence(), tail.lastIndex()));")
-                        .from(557)
+                        .from(602)
                         .caughtBy("COMMITTED_IS_DURABLE", "STATE_MACHINE_SAFETY", "LIVENESS"),
                 Mutant.of(
                                 "truncated entry still durable",
                                 "durability",
                                 "an entry that replaces a durable one counts as durable")
                         .patch(DURABILITY, "durable = Math.min(durable, first - 1);", "")
-                        .caughtBy("ACKNOWLEDGED_IS_DURABLE", "COMMITTED_IS_DURABLE"),
+                        .caughtBy("ACKNOWLEDGED_IS_DURABLE", "COMMITTED_IS_DURABLE")
+                        .from(8),
                 Mutant.of(
                                 "write acknowledged by index only",
                                 "durability",
@@ -255,7 +259,7 @@ final class LogMutants {
                                 PROPOSALS,
                                 "refuse(state, run.copy(), run.from(), run.until(), leader, false);",
                                 "refuse(state, run.copy(), run.from(), run.until(), leader, true);")
-                        .from(70)
+                        .from(112)
                         .caughtBy("HONEST_OUTCOME"),
                 Mutant.of(
                                 "truncated command reported as not applied",

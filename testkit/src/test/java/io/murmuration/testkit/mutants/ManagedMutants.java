@@ -122,6 +122,7 @@ final class ManagedMutants {
                 Mutant.of("no entry while a dry run hangs", "dry runs", "a leader whose Machine hangs never resigns")
                         .patch("core/log/Leader.java", "DRY_RUN_TIMEOUTS = 3;", "DRY_RUN_TIMEOUTS = 3_000;")
                         .withJobs("HUNG_FOLD")
-                        .caughtBy("PROMPT_RESIGNATION"));
+                        .caughtBy("PROMPT_RESIGNATION")
+                        .from(9));
     }
 }

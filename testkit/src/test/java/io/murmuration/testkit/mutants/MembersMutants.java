@@ -104,7 +104,8 @@ final class MembersMutants {
                                 "long incoming = agreed(members.voters(), value);",
                                 "long incoming = agreed(java.util.stream.Stream.concat(members.voters().stream(),"
                                         + " members.learners().stream()).toList(), value);")
-                        .caughtBy("COMMITTED_IS_DURABLE"),
+                        .caughtBy("COMMITTED_IS_DURABLE")
+                        .from(11),
                 Mutant.of("promoted without catch-up", "thesis 4.2.1", "a voter with an empty log blocks commits")
                         .patch(
                                 CHANGE,

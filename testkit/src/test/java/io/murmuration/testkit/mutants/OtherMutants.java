@@ -17,7 +17,8 @@ final class OtherMutants {
                                 "recovery",
                                 "the previous process's unsynced writes count as durable")
                         .patch("testkit/sim/disk/SimDisk.java", "synced = count(); prefix", "prefix")
-                        .caughtBy("NEVER_FORGETS", "BALLOT_FIRST"),
+                        .caughtBy("NEVER_FORGETS", "BALLOT_FIRST")
+                        .from(8),
                 Mutant.of(
                                 "write acknowledged before the fsync",
                                 "durability",
@@ -33,14 +34,15 @@ final class OtherMutants {
                                 "journal replay",
                                 "replay appends entries that should replace earlier ones")
                         .patch("core/model/Replay.java", "entries.truncate(from);", "")
-                        .from(30)
+                        .from(40)
                         .caughtBy("CORE: The journal holds entry", "NEVER_FORGETS"),
                 Mutant.of("every initial member bootstraps", "bootstrap", "several nodes each create the group")
                         .patch(
                                 "core/bootstrap/Bootstrap.java",
                                 "this.founds = mayBootstrap && first;",
                                 "this.founds = mayBootstrap;")
-                        .caughtBy("FOUNDED_ONCE"),
+                        .caughtBy("FOUNDED_ONCE")
+                        .from(12),
                 Mutant.of(
                                 "empty disk reported too early",
                                 "bootstrap",
@@ -76,7 +78,7 @@ final class OtherMutants {
                                         + " Outcome newest = all.isEmpty() ? null : all.get(all.size() - 1);"
                                         + " return newest == null || newest.sequence() < proposed.sequence() ? null"
                                         + " : new Outcome(proposed.sequence(), newest.index(), newest.reply());")
-                        .from(40)
+                        .from(72)
                         .caughtBy("TRUE_ANSWER", "REAL_TIME"),
                 Mutant.of(
                                 "sequence number below the lowest applied",
@@ -99,10 +101,12 @@ final class OtherMutants {
                         .caughtByUnitTest("io.murmuration.core.apply.SessionsTest#refusesAnUnknownSession"),
                 Mutant.of("log time runs backwards", "log time", "the leader's clock is used even if it goes back")
                         .patch(TIME, "long later = Math.max(stamp, millis);", "long later = stamp;")
-                        .caughtBy("CORE: time runs backwards"),
+                        .caughtBy("CORE: time runs backwards")
+                        .from(6),
                 Mutant.of("log time jumps", "log time", "a clock jump expires everything at once")
                         .patch(TIME, "Math.min(clock - clockMillis, STEP_MILLIS_MAX)", "clock - clockMillis")
-                        .caughtBy("CORE: time leaps"),
+                        .caughtBy("CORE: time leaps")
+                        .from(6),
                 Mutant.of(
                                 "read without waiting for apply",
                                 "thesis 6.4",
@@ -139,7 +143,8 @@ final class OtherMutants {
                                 "replies::interrupted",
                                 "caller -> caller.fail(new NotAppliedException.Closed(closeReason))")
                         .amongGroups(3)
-                        .caughtBy("HONEST_OUTCOME"),
+                        .caughtBy("HONEST_OUTCOME")
+                        .from(80),
                 Mutant.of(
                                 "timeout reported as not applied",
                                 "command outcomes",
@@ -157,7 +162,7 @@ final class OtherMutants {
                                 "core/client/SentCopies.java",
                                 "open = LongStream.of(open).filter(other -> other != batch).toArray();",
                                 "open = NONE;")
-                        .from(60)
+                        .from(77)
                         .caughtBy("HONEST_OUTCOME"),
                 Mutant.of(
                                 "lost session reported as not applied",

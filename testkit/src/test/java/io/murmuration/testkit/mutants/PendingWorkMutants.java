@@ -35,7 +35,7 @@ final class PendingWorkMutants {
                                 "timers.countIn(queue) > 0) { mayResume",
                                 "timers.countIn(queue) < 0) { mayResume")
                         .withJobs("UNRELIABLE_RECEIVER")
-                        .from(16)
+                        .from(33)
                         .caughtBy("TIMER_FIRES"),
                 Mutant.of("callers take all room from parked timers", "timers", "timers starve under load")
                         .patch("core/apply/ManagedTables.java", "effects.isNearlyFull(limit)", "queue.isEmpty()")
@@ -65,7 +65,7 @@ final class PendingWorkMutants {
                                         + " if (held.hold() instanceof ManagedState.SetAside) {"
                                         + " managed.timers.cancel(timer.key()); }")
                         .withJobs("UPGRADE")
-                        .from(10)
+                        .from(79)
                         .caughtBy("MANAGED_STATE", "TIMER_ONCE"),
                 Mutant.of("an unreadable timer is not set aside", "timers", "the group stops when it is due")
                         .patch(DRY_RUNS, "if (unreadable != null) {", "if (unreadable == \"\") {")
@@ -87,7 +87,8 @@ final class PendingWorkMutants {
                 Mutant.of("a retry must have the same layout", "idempotency keys", "a caller pays twice")
                         .patch(STATE, "used.contents() != 0 &&", "used.index() < 0 &&")
                         .withJobs("UPGRADE")
-                        .caughtBy("KEY_ONCE"),
+                        .caughtBy("KEY_ONCE")
+                        .from(6),
                 Mutant.of("the size of replies decides what is applied", "sessions", "a reworded rejection diverges")
                         .patch(STATE, "!holdsTimers() && !standalone", "true")
                         .withJobs("UPGRADE", "FEW_SESSIONS", "LOSS")

@@ -104,7 +104,7 @@ final class PrefixMutants {
                                 "applyWindow.suspend();",
                                 "applyWindow.suspend(); applyWindow.machineReady(last.index());")
                         .patch("core/log/ApplyWindow.java", "if (ready) { throw", "if (ready && index != fed) { throw")
-                        .from(20)
+                        .from(33)
                         .caughtBy("CORE: cannot follow", "CORE: has started twice"),
                 Mutant.of(
                                 "restored before the record is durable",
@@ -123,7 +123,7 @@ final class PrefixMutants {
                                 "core/log/DurabilityTracker.java",
                                 "durable = Math.min(durable, kept);",
                                 "durable = Math.max(snapshot, Math.min(durable, kept));")
-                        .from(65)
+                        .from(72)
                         .caughtBy("ACKNOWLEDGED_IS_DURABLE"),
                 Mutant.of(
                                 "snapshot installed without the fence",
@@ -165,7 +165,8 @@ final class PrefixMutants {
                                 "recovery",
                                 "acknowledged entries after the snapshot are discarded at startup")
                         .patch(STARTING_POINT, "if (covers(journal, last)) {", "if (last.equals(journal.base())) {")
-                        .caughtBy("COMMITTED_IS_DURABLE", "LEADER_COMPLETENESS", "LIVENESS", "CORE"),
+                        .caughtBy("COMMITTED_IS_DURABLE", "LEADER_COMPLETENESS", "LIVENESS", "CORE")
+                        .from(6),
                 Mutant.of(
                                 "lost state replaced by the initial state",
                                 "recovery",
@@ -174,7 +175,8 @@ final class PrefixMutants {
                                 STARTING_POINT,
                                 "State state = base.equals(EntryId.NONE) ? State.INITIAL : State.LOST;",
                                 "State state = State.INITIAL;")
-                        .caughtBy("CORE: The Machine starts at"),
+                        .caughtBy("CORE: The Machine starts at")
+                        .from(15),
                 Mutant.of(
                                 "base without the term and vote",
                                 "compaction",
@@ -183,7 +185,8 @@ final class PrefixMutants {
                                 "core/model/storage/LastBallot.java",
                                 "base.members(), last, base.last()",
                                 "base.members(), base.ballot(), base.last()")
-                        .caughtBy("CORE: no ballot above", "NEVER_FORGETS", "TERM_NEVER_FALLS", "ONE_VOTE"),
+                        .caughtBy("CORE: no ballot above", "NEVER_FORGETS", "TERM_NEVER_FALLS", "ONE_VOTE")
+                        .from(6),
                 Mutant.of(
                                 "replay re-evaluates the kept suffix",
                                 "snapshot installation",
@@ -202,6 +205,7 @@ final class PrefixMutants {
                                 "core/model/storage/JournalPrefix.java",
                                 "live == null ? sequence : Math.min(live.sequence(), sequence)) - 1;",
                                 "live == null ? sequence : Math.min(live.sequence(), sequence) + 1) - 1;")
-                        .caughtBy("CORE: records are missing", "NEVER_FORGETS"));
+                        .caughtBy("CORE: records are missing", "NEVER_FORGETS")
+                        .from(6));
     }
 }

@@ -39,6 +39,7 @@ final class PurgeMutants {
                                 "access.awaitErased(purge.left())",
                                 "CompletableFuture.completedFuture(true)")
                         .withShardedEntities("PURGE,CHANGE_MEMBERS,CUT")
-                        .caughtBy("PURGED"));
+                        .caughtBy("PURGED")
+                        .from(10));
     }
 }

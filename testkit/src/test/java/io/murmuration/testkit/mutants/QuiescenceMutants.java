@@ -36,11 +36,12 @@ final class QuiescenceMutants {
                 Mutant.of("quiescent follower ignores a silent node", QUIESCENCE, "a dead leader is detected late")
                         .patch(LEADER_TRACKER, "if (last == null || !last", "if (node != null || last == null || !last")
                         .amongGroups(GROUPS)
-                        .caughtBy("WAKES"),
+                        .caughtBy("WAKES")
+                        .from(40),
                 Mutant.of("quiescent leader ignores a silent node", QUIESCENCE, "the loss of a quorum is detected late")
                         .patch(LEADERSHIP, "leaveQuiescence(node, since, now); startRound(now);", "")
                         .amongGroups(GROUPS)
-                        .from(340)
+                        .from(361)
                         .caughtBy("WAKES"),
                 Mutant.of(
                                 "replica stop not announced",
@@ -59,7 +60,8 @@ final class QuiescenceMutants {
                 Mutant.of("silent node not detected", QUIESCENCE, "a dead node counts as alive")
                         .patch(VIGIL, "now - those.heardAt >= 3 * interval()", "now - those.heardAt < 0")
                         .amongGroups(GROUPS)
-                        .caughtBy("WAKES"),
+                        .caughtBy("WAKES")
+                        .from(33),
                 Mutant.of(
                                 "process restart not detected",
                                 QUIESCENCE,

@@ -65,7 +65,8 @@ final class ReadBackMutants {
                 Mutant.of("log evicts nothing", SOURCE, "it outgrows its share of the heap")
                         .patch("core/log/LogState.java", "memoryPolicy.evict();", "")
                         .withFaults("SCARCE_MEMORY")
-                        .caughtBy("LOG_BOUNDED"),
+                        .caughtBy("LOG_BOUNDED")
+                        .from(13),
                 Mutant.of("retained entries fill the log", SOURCE, "a slow member stops writes")
                         .patch("core/log/LogLimits.java", "tail.bytesAfter(settled)", "tail.bytes()")
                         .withFaults("LASTING_FAULTS", "LATEST_LEVEL")

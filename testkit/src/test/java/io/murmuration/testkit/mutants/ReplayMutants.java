@@ -15,7 +15,8 @@ final class ReplayMutants {
                 Mutant.of("merged ranges lose a digest", "replay check", "an unchanged fold stops its replica")
                         .patch("core/log/PendingResults.java", "decisions += range", "decisions = range")
                         .withFaults("LATEST_LEVEL", "CRASH")
-                        .caughtBy(ALARM),
+                        .caughtBy(ALARM)
+                        .from(6),
                 Mutant.of(
                                 "results extend across an installed snapshot",
                                 "replay check",

@@ -54,7 +54,8 @@ final class RetryMutants {
                                 "String own = state.self().node();",
                                 "String own = state.self().node(); replaced.put(message.batch(),"
                                         + " replaced.values().stream().flatMap(List::stream).toList());")
-                        .caughtBy("HONEST_OUTCOME", "EXACTLY_ONCE"),
+                        .caughtBy("HONEST_OUTCOME", "EXACTLY_ONCE")
+                        .from(11),
                 Mutant.of(
                                 "retry merged across terms",
                                 "thesis 6.3",

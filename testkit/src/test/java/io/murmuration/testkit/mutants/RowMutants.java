@@ -29,7 +29,8 @@ final class RowMutants {
                 Mutant.of("key rows dropped despite refusal", SOURCE, "a retry is applied twice")
                         .patch("core/apply/AppliedState.java", "refusesKeysBeyond > 0", "refusesKeysBeyond < 0")
                         .withEntities("LOSS")
-                        .caughtBy("KEY_ONCE"),
+                        .caughtBy("KEY_ONCE")
+                        .from(10),
                 Mutant.of("keys not moved to rows", SOURCE, "a retry after the upgrade is applied twice")
                         .patch("core/apply/ManagedTables.java", "drain(oldKeys, ((RowKeys) keys)::adopt);", "")
                         .caughtByUnitTest(ON_DISK + "theActivationMovesEverythingAndRepeatsNoDelivery"));

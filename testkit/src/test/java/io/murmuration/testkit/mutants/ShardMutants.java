@@ -20,12 +20,12 @@ final class ShardMutants {
                                 "if (own != null) { return ADOPT; } if (incumbent == null) {")
                         .withShards("LOST_MAJORITY")
                         .caughtBy("ONE_HISTORY", "PLACEMENT_SETTLES", "LIVENESS")
-                        .from(87),
+                        .from(293),
                 Mutant.of("agent never halts a replica", FENCING, "a history that the map has replaced keeps serving")
                         .patch(NODE + "Fence.java", "if (halts && incumbent != null) {", "if (halts && now == 0) {")
                         .withShards("LOST_MAJORITY")
                         .caughtBy("ONE_HISTORY", "PLACEMENT_SETTLES", "LIVENESS")
-                        .from(87),
+                        .from(293),
                 Mutant.of(
                                 "only the survivor fences",
                                 FENCING,
@@ -76,7 +76,7 @@ final class ShardMutants {
                                 "if (node.isEmpty()) {")
                         .withShards("LOST_MAJORITY", "RESTORE_FROM_COPY")
                         .caughtBy("LIVENESS", "PLACEMENT_SETTLES")
-                        .from(67),
+                        .from(122),
                 Mutant.of("session named by its index alone", "rollback", "a client gets another one's replies")
                         .patch(
                                 "core/apply/AppliedState.java",
@@ -90,7 +90,8 @@ final class ShardMutants {
                                 "or the group was rolled back. lose(now, out);",
                                 "or the group was rolled back.\n")
                         .withShards("RESTORE_FROM_COPY")
-                        .caughtBy("LIVENESS", "PLACEMENT_SETTLES"));
+                        .caughtBy("LIVENESS", "PLACEMENT_SETTLES")
+                        .from(56));
     }
 
     static List<Mutant> sentCommands() {
@@ -102,11 +103,12 @@ final class ShardMutants {
                                 "meta.group();")
                         .withShards("LOST_MAJORITY")
                         .caughtBy("SENT_ONCE")
-                        .from(35),
+                        .from(68),
                 Mutant.of("numbering named by its term alone", SENT, "a term that is used twice repeats its numbers")
                         .patch("sharding/shard/Sent.java", "mix(mix(meta.index()) ^ meta.stamp())", "0")
                         .withShards("RESTORE_FROM_COPY")
-                        .caughtBy("SENT_ONCE"),
+                        .caughtBy("SENT_ONCE")
+                        .from(6),
                 Mutant.of("full sender refused like any other", SENT, "full shards wait for each other for ever")
                         .patch(
                                 "core/apply/tables/EffectBacklog.java",

@@ -114,7 +114,7 @@ final class SnapshotMutants {
                                 "snapshot transfer",
                                 "received chunks are requested repeatedly")
                         .patch(RECEIVER, "node(), pull)", "node(), new SnapshotPull(pull.id(), 0))")
-                        .from(70)
+                        .from(74)
                         .caughtBy("LIVENESS"),
                 Mutant.of("lost chunk not requested again", "snapshot transfer", "one lost message stalls a download")
                         .patch(

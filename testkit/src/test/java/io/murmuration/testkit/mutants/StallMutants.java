@@ -27,7 +27,8 @@ final class StallMutants {
                                 "return hangs(machine, now) || fold.longerThan(STALL_TIMEOUTS * timeout, now);",
                                 "return false;")
                         .withFaults("HUNG_FOLD")
-                        .caughtBy("PROMPT_RESIGNATION"),
+                        .caughtBy("PROMPT_RESIGNATION")
+                        .from(9),
                 Mutant.of("replaying leader stays", "stalls", "no caller is answered until its replay ends")
                         .patch(TRANSFER, "if (ready != null)", "if (false)")
                         .caughtByUnitTest("io.murmuration.core.election.TransferCoordinatorTest"
@@ -54,7 +55,8 @@ final class StallMutants {
                                 "return long2T ? Optional.ofNullable(preferred) : Optional.empty();",
                                 "return Optional.empty();")
                         .withFaults("PRIORITIES")
-                        .caughtBy("LIVENESS"),
+                        .caughtBy("LIVENESS")
+                        .from(5),
                 Mutant.of(
                                 "shutdown without a leadership transfer",
                                 "thesis 3.10",

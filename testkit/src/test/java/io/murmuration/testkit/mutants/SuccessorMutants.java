@@ -33,7 +33,8 @@ final class SuccessorMutants {
                                 "return restored != null && journal.base().equals(EntryId.NONE)",
                                 "return restored != null && journal.base().index() < 0")
                         .withFaults(RESTORES)
-                        .caughtBy("SUCCESSION"),
+                        .caughtBy("SUCCESSION")
+                        .from(5),
                 Mutant.of("duplicate rule ignores predecessors", "restore", "the original group halts the restored one")
                         .patch(MONITOR, "return predecessors.isEmpty()", "return true")
                         .withFaults(RESTORES)
@@ -72,18 +73,21 @@ final class SuccessorMutants {
                 Mutant.of("both recoveries yield", "recovery", "no survivor serves")
                         .patch("actor/driver/LogDriver.java", "core.last().index() < m.index()", "m.index() > 0")
                         .withFaults(RECOVERIES)
-                        .caughtBy("INCIDENT_FOUND", "NO_FALSE_ALARM"),
+                        .caughtBy("INCIDENT_FOUND", "NO_FALSE_ALARM")
+                        .from(5),
                 Mutant.of("kept recovery halts again", "recovery", "keep-history does not last")
                         .patch(
                                 "actor/driver/PeerDriver.java",
                                 "if (!settings.keptHistories()",
                                 "if (index > 0 || !settings.keptHistories()")
                         .withFaults(RECOVERIES)
-                        .caughtBy("INCIDENT_FOUND"),
+                        .caughtBy("INCIDENT_FOUND")
+                        .from(8),
                 Mutant.of("silent group forgotten", "recovery", "the finding ends before its alert fires")
                         .patch("core/bootstrap/OtherGroups.java", "report.halted() && now", "now")
                         .withFaults(RECOVERIES)
-                        .caughtBy("INCIDENT_FOUND"),
+                        .caughtBy("INCIDENT_FOUND")
+                        .from(8),
                 Mutant.of("tail not folded", "recovery", "the commands after the survivor's snapshot are lost")
                         .patch(
                                 "core/apply/Succession.java",
@@ -97,7 +101,8 @@ final class SuccessorMutants {
                                 "entry.index() > snapshot)",
                                 "entry.index() > snapshot && entry.index() <= survivor.commit())")
                         .withFaults(RECOVERIES)
-                        .caughtBy("SUCCESSION"),
+                        .caughtBy("SUCCESSION")
+                        .from(8),
                 Mutant.of("old group never forgotten", "recovery", "commands on an emptied node time out")
                         .patch(FOUNDING, " || unconfirmedTicks == FORGET_TICKS", "")
                         .withFaults(RECOVERIES)

@@ -22,7 +22,8 @@ final class UpgradeMutants {
                                 "Support common = lowest(confirmed, Support.NONE);",
                                 "Support common = lowest(announced, Support.NONE);")
                         .withFaults(UPGRADES)
-                        .caughtBy("FEATURE_LEVEL"),
+                        .caughtBy("FEATURE_LEVEL")
+                        .from(21),
                 Mutant.of("activates without learners", "feature levels", "a learner on an older build is locked out")
                         .patch(
                                 ACTIVATION,
@@ -56,7 +57,8 @@ final class UpgradeMutants {
                                 "an older build receives a command that it cannot read")
                         .patch("core/log/Leader.java", "if (!isActive(command) || ", "if (")
                         .withFaults(UPGRADES)
-                        .caughtBy("FEATURE_LEVEL"),
+                        .caughtBy("FEATURE_LEVEL")
+                        .from(12),
                 Mutant.of(
                                 "membership change resets the level",
                                 "feature levels",
@@ -76,7 +78,8 @@ final class UpgradeMutants {
                 Mutant.of("folds while paused", "mutable states", "a snapshot includes commands after its index")
                         .patch(MACHINE, "        if (mustWait()) {", "        if (mustWait() && backlog.isEmpty()) {")
                         .withFaults("MUTABLE_STATE", "SLOW_MAILBOX")
-                        .caughtBy("STILL_STATE"),
+                        .caughtBy("STILL_STATE")
+                        .from(13),
                 Mutant.of("never resumes", "mutable states", "a replica stops applying after a snapshot")
                         .patch(MACHINE, "if (index != pausedAt) {", "if (index != pausedAt || isPaused()) {")
                         .withFaults("MUTABLE_STATE", "SLOW_MAILBOX")
