@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 final class ShopTest {
     private static final Duration HOUR = Duration.ofHours(1);
@@ -72,13 +73,13 @@ final class ShopTest {
 
     @Test
     @Tag("slow")
+    @Timeout(300)
     void nothingIsOversoldUnderFaults() {
         for (var cluster : List.of(SimulatedCluster.of(Shop.machine()), SimulatedCluster.of(Shop.service(3)))) {
             Report report = cluster.always(
                             "no stock is negative",
                             shop -> shop.kind("products", Product.class).page(KeyRange.all()).entries().stream()
                                     .allMatch(product -> product.entity().stock() >= 0))
-                    .lasting(Duration.ofSeconds(4))
                     .runSeeds(
                             1,
                             3,
