@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 enum Release {
     V0_1_0,
     V0_2_0,
-    V0_3_0;
+    V0_3_0,
+    V0_4_0;
 
     static final Release NEWEST = values()[values().length - 1];
 
