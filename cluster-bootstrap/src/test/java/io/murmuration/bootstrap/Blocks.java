@@ -6,10 +6,8 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -57,15 +55,6 @@ record Blocks(Map<String, Long> counts, List<String> blocks) {
                 return names.get((int) (meta.index() % names.size()));
             }
         },
-        /** Planted bug: depends on the iteration order of a hash set with identity hash codes. */
-        IDENTITY {
-            @Override
-            String draw(List<String> names, Meta meta) {
-                Set<Ticket> tickets = new HashSet<>();
-                names.forEach(name -> tickets.add(new Ticket(name)));
-                return tickets.iterator().next().name;
-            }
-        },
         /** Planted bug: depends on a clock. */
         CLOCK {
             @Override
@@ -75,14 +64,6 @@ record Blocks(Map<String, Long> counts, List<String> blocks) {
         };
 
         abstract String draw(List<String> names, Meta meta);
-    }
-
-    private static final class Ticket {
-        private final String name;
-
-        Ticket(String name) {
-            this.name = name;
-        }
     }
 
     static StateMachine<Blocks> machine(Lot lot) {

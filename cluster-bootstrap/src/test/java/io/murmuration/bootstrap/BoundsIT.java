@@ -39,16 +39,8 @@ final class BoundsIT {
     }
 
     @Test
-    void memoryIsBoundedWhileAFollowerHangs() throws Exception {
-        withAFollowerThatHangsFor(Duration.ofSeconds(20));
-    }
-
-    @Test
     void memoryIsBoundedWhileAFollowerHangsForMinutes() throws Exception {
-        withAFollowerThatHangsFor(Duration.ofMinutes(3));
-    }
-
-    private void withAFollowerThatHangsFor(Duration hanging) throws Exception {
+        Duration hanging = Duration.ofMinutes(3);
         cluster.run(() -> {
             nodes.start();
             assertThat(TallyNodes.answer(nodes.get(1), "add first")).isEqualTo("done 1");

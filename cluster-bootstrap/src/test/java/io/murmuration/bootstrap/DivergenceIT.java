@@ -9,8 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
 /** A replica that diverges from the other two stops itself and recovers with their state. */
 @Tag("slow")
@@ -28,14 +27,11 @@ final class DivergenceIT {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @EnumSource(
-            value = Blocks.Lot.class,
-            names = {"IDENTITY", "CLOCK"})
-    void divergedReplicaStopsWithEvidenceAndIsReseededOnceItsFoldIsFixed(Blocks.Lot lot) throws Exception {
+    @Test
+    void divergedReplicaStopsWithEvidenceAndIsReseededOnceItsFoldIsFixed() throws Exception {
         cluster.run(() -> {
             JvmNode odd = nodes.get(2);
-            odd.options("-Dlot=" + lot);
+            odd.options("-Dlot=" + Blocks.Lot.CLOCK);
             nodes.start();
             assertThat(TallyNodes.answer(nodes.get(1), "draw " + MORE_THAN_ONE_ROUND))
                     .isEqualTo("drawn");

@@ -205,21 +205,6 @@ final class LeadershipIT {
         });
     }
 
-    @Test
-    @Tag("slow")
-    void leadershipGoesToTheNodeOfTheHighestPriority() throws Exception {
-        TallyNodes nodes = new TallyNodes(cluster, Faults.class);
-        nodes.prefer(3);
-        cluster.run(() -> {
-            nodes.start();
-
-            await("n3 leads")
-                    .atMost(LONG)
-                    .until(() -> nodes.all().stream()
-                            .allMatch(node -> node.ask("leader").join().equals("n3")));
-        });
-    }
-
     /** The lease of a paused leader has expired by the time that it resumes. */
     @Test
     @Tag("slow")

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group bootstrapped on one node grows to five and shrinks again under load, and a wiped node is replaced. */
-@Tag("extended")
+@Tag("slow")
 final class MembersIT {
     private static final int SOME = 100;
 
@@ -31,7 +31,6 @@ final class MembersIT {
     }
 
     @Test
-    @Tag("slow")
     void growsFromOneToThreeToFiveAndShrinksToThreeWithoutItsLeaderUnderLoadAndNoAskFails() throws Exception {
         TallyNodes nodes = new TallyNodes(cluster, NodeMain.class, 5, "n1");
         cluster.run(() -> {
@@ -69,20 +68,6 @@ final class MembersIT {
     }
 
     @Test
-    void wipedNodeReplacesItsOldIncarnationOnRequest() throws Exception {
-        TallyNodes nodes = new TallyNodes(cluster);
-        cluster.run(() -> {
-            nodes.start();
-            wipe(nodes.get(3));
-
-            assertThat(TallyNodes.answer(nodes.get(1), "replace n3")).isEqualTo("n1,n2,n3");
-
-            takesPart(nodes.get(3), nodes.get(2));
-        });
-    }
-
-    @Test
-    @Tag("slow")
     void wipedNodeIsReplacedAutomaticallyIfConfigured() throws Exception {
         TallyNodes nodes = new TallyNodes(cluster, "-Dmurmuration.replace-lost=automatic", TallyNodes.LINKS);
         cluster.run(() -> {

@@ -67,7 +67,6 @@ final class NodeMain {
                         .members()
                         .set(List.of(words[1].split(",", -1)), LONG)
                         .handle(NodeMain::members);
-            case "replace" -> tally.admin().members().replace(words[1], LONG).handle(NodeMain::members);
             case "status" -> tally.status().thenApply(Object::toString);
             default -> throw new IllegalArgumentException("Unknown request: " + request);
         };

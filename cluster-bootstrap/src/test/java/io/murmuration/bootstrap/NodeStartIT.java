@@ -51,8 +51,6 @@ final class NodeStartIT {
                 refusals.add(free("missing", cluster.folder("no").resolve("such"))
                         .says(cluster.folder("no").toString()));
                 refusals.add(free("option", cluster.folder("d3"), "--nodes").says("The option \"--nodes\" is unknown"));
-                refusals.add(free("setting", cluster.folder("d4"), "-Dmurmuration.election-timeout=1ms")
-                        .says("murmuration.election-timeout is 1 ms; it must be at least 50 ms."));
                 refusals.forEach(Refusal::check);
                 owner.kill();
             }

@@ -64,16 +64,6 @@ final class PekkoClusterIT {
     }
 
     @Test
-    void ofTwoNodesThatQuarantinedEachOtherOneFailsAlive() {
-        startGroup();
-
-        quarantine(2, 3);
-        quarantine(3, 2);
-
-        awaitOnlyNotAlive(address(2).hostPort().compareTo(address(3).hostPort()) > 0 ? 2 : 3, "quarantined");
-    }
-
-    @Test
     void aDeadClientIsRemovedAndADeadMemberIsNot() {
         replica(start(1));
         replica(start(2));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Group;
-import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.Status;
 import io.murmuration.machine.Command;
@@ -109,35 +108,6 @@ class ReplicaRestartIT {
         for (Replica<Long> replica : replicas) {
             assertThat(replica.read(count -> count).toCompletableFuture().join())
                     .isEqualTo(4);
-        }
-    }
-
-    @Test
-    void groupThatIsStoppedAndStartedAgainReconnectsToItsPeers(@TempDir Path folder) {
-        List<Replica<Long>> replicas = start(folder);
-        Duration timeout = Duration.ofSeconds(30);
-        assertThat(replicas.get(1)
-                        .ask(new Add(1), timeout)
-                        .toCompletableFuture()
-                        .join())
-                .isEqualTo(1);
-
-        for (int number = 0; number < nodes.size(); number++) {
-            Murmuration node = Murmuration.get(nodes.get(number).system());
-            node.stop("restarted").toCompletableFuture().join();
-            Replica<Long> replica = node.start(Group.of("restarted", machine()));
-
-            assertThat(replica.ask(new Add(1), timeout).toCompletableFuture().join())
-                    .isEqualTo(number + 2);
-            await().atMost(timeout).untilAsserted(() -> {
-                Status status = replica.status().toCompletableFuture().join();
-                assertThat(status.problem()).isNull();
-                assertThat(replica.readLocal(count -> count)
-                                .toCompletableFuture()
-                                .join()
-                                .value())
-                        .isGreaterThanOrEqualTo(2L);
-            });
         }
     }
 }

@@ -157,6 +157,7 @@ final class SnapshotIT {
             end();
 
             assertThat(sums()).containsOnly(sum);
+            assertThat(TallyNodes.answer(nodes.get(3), "add after-all")).isEqualTo("done 1");
             // No tail is kept, so a node that was killed a few entries before the others may need their next snapshot.
             recovered.forEach((node, applied) -> assertThat(downloads(node))
                     .as("the snapshots that %s downloaded after it had recovered up to %d", node.name(), applied)

@@ -58,11 +58,6 @@ final class TallyNodes {
         }
     }
 
-    /** Makes a node the preferred leader. Call it before the node starts. */
-    void prefer(int number) {
-        get(number).options("-Dmurmuration.priority=10");
-    }
-
     /** Starts the stopped nodes concurrently and waits for all of them. */
     void start() {
         nodes.stream().filter(node -> !node.isRunning()).forEach(JvmNode::begin);

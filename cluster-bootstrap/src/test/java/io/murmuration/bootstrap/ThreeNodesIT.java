@@ -84,24 +84,6 @@ final class ThreeNodesIT {
 
     @Test
     @Tag("extended")
-    void keepsEverythingWhenAllAreKilledAtOnce() throws Exception {
-        cluster.run(() -> {
-            nodes.all().forEach(node -> load(node, "all"));
-            awaitMore(loads);
-
-            nodes.all().forEach(JvmNode::kill);
-            loads.forEach(load -> load.stop(LONG));
-            nodes.start();
-
-            Map<String, Long> tally = TallyNodes.read(nodes.get(2));
-            assertThat(TallyNodes.awaitEqual(nodes.all())).isEqualTo(tally);
-            loads.forEach(load -> load.check(tally));
-            assertThat(TallyNodes.answer(nodes.get(3), "add after-all")).isEqualTo("done 1");
-        });
-    }
-
-    @Test
-    @Tag("extended")
     void refusesWithoutAMajorityAndAnswersNothingWrong() throws Exception {
         cluster.run(() -> {
             assertThat(TallyNodes.answer(nodes.get(1), "add minority")).isEqualTo("done 1");

@@ -153,6 +153,10 @@ final class EraseRemedyIT {
         nodes.run("n3", "status --wait").exits(0);
         replicas.forEach(
                 replica -> assertThat(result(replica.<Long>read(sum -> sum))).isEqualTo(5L));
+
+        // Nothing is committed without the new replicas now.
+        nodes.stop("n2");
+        replicas.forEach(replica -> result(replica.ask(new AdminNodes.Add(1), LONG)));
     }
 
     private List<Replica<Long>> start(String name) {
