@@ -94,6 +94,7 @@ class DamagedJournalIT {
                 "n1=127.0.0.1:" + FreePorts.take(1).get(0),
                 "--data-dir",
                 folder.resolve("n1").toString(),
+                "-Dpekko.cluster.seed-nodes=[]",
                 "-Dmurmuration.bootstrap.management=off");
     }
 

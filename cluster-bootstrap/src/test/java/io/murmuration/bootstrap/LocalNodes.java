@@ -27,6 +27,13 @@ import org.awaitility.Awaitility;
 final class LocalNodes implements AutoCloseable {
     static final Duration LONG = Duration.ofSeconds(40);
 
+    /** With Pekko's defaults, joining and leaving the cluster take seconds. */
+    static final List<String> QUICK = List.of(
+            "-Dpekko.cluster.periodic-tasks-initial-delay=100ms",
+            "-Dpekko.cluster.gossip-interval=200ms",
+            "-Dpekko.cluster.leader-actions-interval=100ms",
+            "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms");
+
     sealed interface Change extends Command<Long> permits Add, Hang {}
 
     record Add(long amount) implements Change {}
@@ -62,6 +69,7 @@ final class LocalNodes implements AutoCloseable {
                 "-Dmurmuration.bootstrap.management=" + (name.equals("n1") ? "on" : "off"),
                 "-Dpekko.management.http.hostname=127.0.0.1",
                 "-Dpekko.management.http.port=" + managementPort()));
+        all.addAll(QUICK);
         all.addAll(List.of(options));
         MurmurationNode node = MurmurationNode.start(NodeConfig.load(all.toArray(String[]::new)));
         stops.add(node::stop);

@@ -74,6 +74,7 @@ final class MetricsNodes implements AutoCloseable {
                 folder.resolve("n" + n).toString(),
                 "-Dpekko.management.http.hostname=127.0.0.1",
                 "-Dpekko.management.http.port=" + managementPort(n)));
+        all.addAll(LocalNodes.QUICK);
         all.addAll(List.of(options));
         running.put(n, MurmurationNode.start(NodeConfig.load(all.toArray(String[]::new))));
         previous.remove(n);

@@ -1,6 +1,7 @@
 package io.murmuration.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.testkit.jvm.FreePorts;
 import io.murmuration.testkit.jvm.JvmCluster;
@@ -47,15 +48,24 @@ final class NodeStartIT {
                                 "-Dpekko.management.http.port=" + taken.getLocalPort())
                         .says("cannot listen on 127.0.0.1:" + taken.getLocalPort(), "pekko.management.http.port"));
                 refusals.add(free("in-use", foreign, "-Dmurmuration.node=n1").says("in use", foreign.toString()));
-                refusals.add(free("file", file).says(file.toString()));
-                refusals.add(free("missing", cluster.folder("no").resolve("such"))
-                        .says(cluster.folder("no").toString()));
                 refusals.add(free("option", cluster.folder("d3"), "--nodes").says("The option \"--nodes\" is unknown"));
                 refusals.forEach(Refusal::check);
                 owner.kill();
             }
-            free("n9", foreign).says("n1", "n9").check();
+            // The process treats these like the directory in use.
+            refusesInThisJvm(foreign, "n1", "n9");
+            refusesInThisJvm(file, file.toString());
+            refusesInThisJvm(cluster.folder("no/such"), cluster.folder("no").toString());
         });
+    }
+
+    private static void refusesInThisJvm(Path folder, String... words) {
+        String[] options = options("n9", folder, FreePorts.take(1).get(0));
+        assertThatThrownBy(() -> MurmurationNode.start(NodeConfig.load(options)).close())
+                .isInstanceOf(NodeStartException.class)
+                .message()
+                .contains(words)
+                .hasLineCount(1);
     }
 
     @Test
@@ -90,6 +100,11 @@ final class NodeStartIT {
     }
 
     private JvmNode node(String name, Path folder, int port, String... more) {
+        return cluster.node(name, NodeMain.class, options(name, folder, port, more))
+                .options("-Dbare=true");
+    }
+
+    private static String[] options(String name, Path folder, int port, String... more) {
         List<String> options = new ArrayList<>(List.of(
                 "--node",
                 name,
@@ -101,8 +116,7 @@ final class NodeStartIT {
         options.addAll(List.of(more));
         String named = options.contains("-Dmurmuration.node=n1") ? "n1" : name;
         options.addAll(List.of("--addresses", named + "=127.0.0.1:" + port));
-        return cluster.node(name, NodeMain.class, options.toArray(String[]::new))
-                .options("-Dbare=true");
+        return options.toArray(String[]::new);
     }
 
     /** A node that must fail to start, and the expected error. */

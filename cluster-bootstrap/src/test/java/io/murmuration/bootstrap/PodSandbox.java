@@ -32,7 +32,8 @@ final class PodSandbox {
                     [[ -e $root/running ]] || { echo "error: the container of $2 is not running" >&2; exit 1; }
                     while [[ $1 != -- ]]; do shift; done
                     command=("$2")
-                    [[ $2 != java ]] || command=("$JAVA" -XX:TieredStopAtLevel=1 "-Djdk.net.hosts.file=$root/hosts")
+                    [[ $2 != java ]] ||
+                        command=("$JAVA" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Djdk.net.hosts.file=$root/hosts")
                     for word in "${@:3}"; do
                         [[ $word != /* ]] || word=$root$word
                         command+=("$word")

@@ -14,12 +14,16 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Runs three nodes under load that snapshot after every 512 KiB of log and discard all entries that it covers (§7). */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
 final class SnapshotIT {
     private static final Duration LONG = TallyNodes.LONG;
@@ -139,7 +143,9 @@ final class SnapshotIT {
         });
     }
 
+    /** Runs last, because nodes that were paused count as starved for a while. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void allNodesRecoverFromTheirOwnSnapshotsAfterAllWereKilled() throws Exception {
         cluster.run(() -> {
             nodes.all().forEach(node -> load(node, "all"));
@@ -153,7 +159,7 @@ final class SnapshotIT {
 
             Map<JvmNode, Long> recovered = new HashMap<>();
             nodes.all().forEach(node -> recovered.put(node, recoverAlone(node, snapshots.get(node), sum)));
-            nodes.start();
+            nodes.all().forEach(JvmNode::resume);
             end();
 
             assertThat(sums()).containsOnly(sum);
@@ -165,7 +171,7 @@ final class SnapshotIT {
         });
     }
 
-    /** Runs a node while no other can give it a snapshot, and returns the index that it has recovered. */
+    /** Runs a node while no other can give it a snapshot, pauses it, and returns the index that it has recovered. */
     private static long recoverAlone(JvmNode node, long snapshot, String sum) {
         node.start();
         await().atMost(LONG).until(() -> !node.ask("local").join().startsWith("!"));
@@ -173,7 +179,7 @@ final class SnapshotIT {
         assertThat(TallyNodes.status(node, "snapshot")).as(node.name()).isGreaterThanOrEqualTo(snapshot);
         assertThat(TallyNodes.answer(node, "sum")).as(node.name()).isEqualTo(sum);
         long applied = TallyNodes.status(node, "applied");
-        node.kill();
+        node.pause();
         return applied;
     }
 

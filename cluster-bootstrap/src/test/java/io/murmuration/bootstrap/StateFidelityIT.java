@@ -70,6 +70,7 @@ final class StateFidelityIT {
                 data.toString(),
                 "-Dmurmuration.bootstrap.management=off",
                 "-Dmurmuration.election-timeout=100ms"));
+        options.addAll(LocalNodes.QUICK);
         options.addAll(List.of(settings));
         node = MurmurationNode.start(NodeConfig.load(options.toArray(String[]::new)));
     }

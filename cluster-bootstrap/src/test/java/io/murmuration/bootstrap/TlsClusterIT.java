@@ -249,6 +249,7 @@ final class TlsClusterIT {
                 "-Dmurmuration.links.enabled=on",
                 "-Dmurmuration.tls.reload-interval=100ms",
                 "-Dpekko.management.http.port=" + managementPort(number)));
+        options.addAll(LocalNodes.QUICK);
         options.addAll(tls);
         MurmurationNode node = MurmurationNode.start(NodeConfig.load(options.toArray(String[]::new)));
         nodes.put(number, node);

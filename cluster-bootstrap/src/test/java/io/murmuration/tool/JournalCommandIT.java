@@ -104,6 +104,7 @@ final class JournalCommandIT {
                 "n1=127.0.0.1:" + FreePorts.take(1).get(0),
                 "--data-dir",
                 data.toString(),
+                "-Dpekko.cluster.seed-nodes=[]",
                 "-Dmurmuration.bootstrap.management=off"));
         options.addAll(List.of(more));
         return NodeConfig.load(options.toArray(String[]::new));

@@ -15,6 +15,7 @@ import io.murmuration.Replica;
 import io.murmuration.projection.Orders.OrderEvent;
 import io.murmuration.projection.Orders.Place;
 import io.murmuration.projection.Orders.Placed;
+import io.murmuration.tool.LocalCli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,7 +129,7 @@ final class FeedIT {
         nodes.close();
         nodes = new Nodes(Files.createDirectory(folder.resolve("restored")), 1);
 
-        Nodes.cli(
+        LocalCli.exits(
                 0, "restore " + folder.resolve("backup") + " --node n1 --members n1 --data-dir " + nodes.directory(1));
         Replica<?> restored = nodes.start(1, storage).start(group);
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
 import io.murmuration.testkit.jvm.FreePorts;
+import io.murmuration.tool.LocalCli;
 import io.murmuration.tool.MurmurationCommand;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,6 +66,11 @@ final class Nodes implements AutoCloseable {
                 "-Dpekko.cluster.seed-node-timeout=1s",
                 "-Dmurmuration.http.port=0",
                 "-Dmurmuration.tail-bytes-max=0",
+                // With Pekko's defaults, joining and leaving the cluster take seconds.
+                "-Dpekko.cluster.periodic-tasks-initial-delay=100ms",
+                "-Dpekko.cluster.gossip-interval=200ms",
+                "-Dpekko.cluster.leader-actions-interval=100ms",
+                "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms",
                 "-Dmurmuration.entities.storage=" + storage));
         IntStream.range(0, ports.size())
                 .forEach(at -> options.add("-Dmurmuration.addresses.n" + (at + 1) + "=127.0.0.1:" + ports.get(at)));
@@ -95,12 +101,18 @@ final class Nodes implements AutoCloseable {
 
     /** Runs the command line against the first node. */
     String admin(int exitCode, String line) throws IOException {
-        return cli(
-                exitCode,
-                line + " --url " + url(1) + " --token-file " + Files.writeString(folder.resolve("token"), TOKEN));
+        return LocalCli.exits(exitCode, line + connection());
     }
 
-    static String cli(int exitCode, String line) throws IOException {
+    String adminInNewJvm(int exitCode, String line) throws IOException {
+        return cliInNewJvm(exitCode, line + connection());
+    }
+
+    private String connection() throws IOException {
+        return " --url " + url(1) + " --token-file " + Files.writeString(folder.resolve("token"), TOKEN);
+    }
+
+    static String cliInNewJvm(int exitCode, String line) throws IOException {
         return run(exitCode, java(MurmurationCommand.class.getName(), line.split(" ")));
     }
 

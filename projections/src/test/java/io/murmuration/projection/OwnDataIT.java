@@ -11,6 +11,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
+import io.murmuration.tool.LocalCli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,17 +48,18 @@ final class OwnDataIT {
                 .collect(Collectors.joining("", "id,name,cents\n", ""));
         Path file = Files.writeString(folder.resolve("people.csv"), csv + "p7,again,1\n");
         String importing = "import " + file + " --out " + folder.resolve("imported");
-        assertThat(Nodes.cli(2, importing + DEFINITION)).contains("line 2002, field id", "line 9");
+        assertThat(LocalCli.exits(2, importing + DEFINITION)).contains("line 2002, field id", "line 9");
         assertThat(folder.toFile().list()).containsExactly("people.csv");
-        assertThat(Nodes.cli(2, importing)).contains("--class-path", "--definition");
+        assertThat(LocalCli.exits(2, importing)).contains("--class-path", "--definition");
         Files.writeString(file, csv);
-        Nodes.cli(0, importing + DEFINITION);
+        LocalCli.exits(0, importing + DEFINITION);
         long reply;
         try (Nodes nodes = new Nodes(folder.resolve("old"), 3)) {
             ShardedService service = start(nodes, folder.resolve("imported").toString(), 4);
             reply = join(service.ask("once", new People.Pay("p1", "p2", 7), LONG));
             underLoad(
-                    service, () -> nodes.admin(0, "export --discover --out " + folder.resolve("export") + DEFINITION));
+                    service,
+                    () -> nodes.adminInNewJvm(0, "export --discover --out " + folder.resolve("export") + DEFINITION));
             assertThat(total(folder.resolve("export"))).isEqualTo(100L * PEOPLE);
             join(service.ask(new People.Rename("p3", "rows"), LONG));
             join(service.ask(new People.Remind("p3", Duration.ofDays(1)), LONG));
@@ -96,17 +98,16 @@ final class OwnDataIT {
         assertThat(JSON.readTree(list).findValuesAsText("key")).containsExactly("p1", "p10", "p100");
         assertThat(list).doesNotContain("\u001b", "\u009b");
         assertThat(nodes.admin(1, "entity get nobody")).contains("--kind");
-        Nodes.cli(4, "entity get p3 --url " + nodes.url(1));
+        LocalCli.exits(4, "entity get p3 --url " + nodes.url(1));
     }
 
     private static ShardedService start(Nodes nodes, String backup, int shards) throws IOException {
         Files.createDirectories(nodes.directory(1).getParent());
-        for (int n = 1; n <= 3; n++) {
-            Nodes.cli(
-                    0,
-                    "restore " + backup + " --data-dir " + nodes.directory(n) + " --node n" + n
-                            + " --members n1,n2,n3");
-        }
+        String restore = "restore " + backup + " --members n1,n2,n3 --data-dir ";
+        LocalCli.exits(0, restore + nodes.directory(1) + " --node n1");
+        LocalCli.exits(0, restore + nodes.directory(2) + " --node n2");
+        // Another JVM has other hash codes, and must still produce the same shards.
+        Nodes.cliInNewJvm(0, restore + nodes.directory(3) + " --node n3");
         var definition =
                 People.SERVICE.withSettings(ShardSettings.ofShards(shards).withReplicationFactor(2));
         List<ShardedService> services = IntStream.rangeClosed(1, 3)

@@ -133,9 +133,9 @@ abstract class ProjectionContract {
             awaitStatus(gap, all -> all.allMatch(shard -> shard.failure().contains("has dropped")));
             assertThatThrownBy(() -> join(gap.rebuild())).hasMessageContaining("needs all events");
         }
-        assertThat(nodes.admin(1, "projections")).contains("gap fails in shard 1 of orders", "100%");
+        assertThat(nodes.adminInNewJvm(1, "projections")).contains("gap fails in shard 1 of orders", "100%");
         assertThat(nodes.get(1, "/murmuration/explain")).contains("PROJECTION_FAILING", "PROJECTION_LAGGING");
-        nodes.admin(0, "projections forget gap");
+        nodes.adminInNewJvm(0, "projections forget gap");
         try (Projection late = start("late", orders, true)) {
             Orders.place(orders, 2_000, model);
             assertCurrent("late", late);
@@ -144,11 +144,11 @@ abstract class ProjectionContract {
         try (Projection late = start("late", orders, true)) {
             Orders.place(orders, 2_000, model);
             assertCurrent("late", late);
-            assertThat(nodes.admin(2, "projections rebuild late")).contains("--confirm orders");
-            nodes.admin(0, "projections rebuild late --shard 1 --confirm orders");
+            assertThat(nodes.adminInNewJvm(2, "projections rebuild late")).contains("--confirm orders");
+            nodes.adminInNewJvm(0, "projections rebuild late --shard 1 --confirm orders");
             Orders.place(orders, 500, model);
             assertCurrent("late", late);
-            assertThat(nodes.admin(0, "projections")).containsPattern("late +1 +n1 +running +0 ");
+            assertThat(nodes.adminInNewJvm(0, "projections")).containsPattern("late +1 +n1 +running +0 ");
         }
     }
 

@@ -223,7 +223,6 @@ final class EntityBackupIT {
                 "-Dmurmuration.election-timeout=250ms",
                 "-Dmurmuration.bootstrap.management=on",
                 "-Dmurmuration.admin.token=" + TOKEN,
-                "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms",
                 "-Dpekko.management.http.hostname=127.0.0.1",
                 "-Dpekko.management.http.port=" + managementPorts.get(n - 1));
         return cluster.start(n, storage, Stream.concat(common, Stream.of(more)).toArray(String[]::new));
@@ -240,9 +239,7 @@ final class EntityBackupIT {
                         n,
                         storage,
                         "-Dmurmuration.sharding.refresh-interval=200ms",
-                        "-Dpekko.cluster.seed-node-timeout=1s",
-                        "-Dpekko.cluster.gossip-interval=200ms",
-                        "-Dpekko.cluster.leader-actions-interval=200ms")
+                        "-Dpekko.cluster.seed-node-timeout=1s")
                 .start(ShardedGroup.of(
                         GROUP, Account.machine(), ShardSettings.ofShards(2).withReplicationFactor(replicationFactor)));
     }

@@ -37,6 +37,11 @@ final class LocalCluster implements AutoCloseable {
                 dataDirectory(n).toString(),
                 "-Dmurmuration.bootstrap.management=off",
                 "-Dmurmuration.tail-bytes-max=0",
+                // With Pekko's defaults, joining and leaving the cluster take seconds.
+                "-Dpekko.cluster.periodic-tasks-initial-delay=100ms",
+                "-Dpekko.cluster.gossip-interval=200ms",
+                "-Dpekko.cluster.leader-actions-interval=100ms",
+                "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms",
                 "-Dmurmuration.entities.memory-max=2MiB",
                 "-Dmurmuration.entities.storage=" + storage));
         for (int each = 1; each <= ports.size(); each++) {

@@ -84,6 +84,7 @@ final class ConsoleNodes implements AutoCloseable {
                     "--contact-points",
                     "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d"
                             .formatted(ports.subList(3, 6).toArray()),
+                    "-Dpekko.management.cluster.bootstrap.contact-point-discovery.stable-margin=500ms",
                     "-Dpekko.management.http.base-path=ops"));
         } else {
             options.add("--addresses");

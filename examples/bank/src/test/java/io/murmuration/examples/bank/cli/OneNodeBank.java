@@ -54,6 +54,9 @@ final class OneNodeBank implements AutoCloseable {
                 "--data-dir",
                 dir.resolve("n1").toString(),
                 "-Dmurmuration.bootstrap.management=off",
+                // With Pekko's defaults, joining and leaving the cluster take seconds.
+                "-Dpekko.cluster.periodic-tasks-initial-delay=100ms",
+                "-Dpekko.cluster.leader-actions-interval=100ms",
                 "-Dpekko.jvm-shutdown-hooks=off"));
     }
 

@@ -13,11 +13,11 @@ import io.murmuration.examples.bank.client.Reply;
 import io.murmuration.examples.bank.ledger.BankCommand;
 import io.murmuration.examples.bank.ledger.Ledger;
 import io.murmuration.examples.bank.ledger.ShardLedger;
+import io.murmuration.tool.MurmurationCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** Tests the HTTP API and the command line of a sharded bank. The tests share its node, and use their own accounts. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -173,19 +174,10 @@ class ShardedBankTest {
         try (OneNodeBank original = new OneNodeBank(home)) {
             assertThat(load(file, original, home)).as(output::toString).isZero();
         }
-        Process recover = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.murmuration.tool.MurmurationCommand",
-                        "recover",
-                        "--data-dir=" + copy.resolve("n1"),
-                        "--group=" + group,
-                        "--confirm=" + group)
-                .redirectErrorStream(true)
-                .start();
-        assertThat(recover.getInputStream()).asString(StandardCharsets.UTF_8).contains("Recovered.");
+        new CommandLine(MurmurationCommand.class)
+                .setOut(new PrintWriter(output, true))
+                .execute("recover", "--data-dir=" + copy.resolve("n1"), "--group=" + group, "--confirm=" + group);
+        assertThat(output.toString()).contains("Recovered.");
 
         try (OneNodeBank recovered = new OneNodeBank(copy);
                 BankClient reader = new BankClient(List.of(URI.create(recovered.url())), WITHIN)) {
