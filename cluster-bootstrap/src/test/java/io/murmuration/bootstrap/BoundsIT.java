@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Memory stays bounded while one of three nodes hangs and the others write as fast as they can. */
 @Tag("slow")
+@Tag("alone")
 final class BoundsIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(30);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Tests a client node without a replica against three nodes with one replica each, which use links. */
 @Tag("extended")
+@Tag("parallel")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ClientIT {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * ms. No election may start and no command may fail. Prints the duration of each step.
  */
 @Tag("slow")
+@Tag("alone")
 final class LargeStateIT {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final int BLOCK_BYTES = 64 << 10;

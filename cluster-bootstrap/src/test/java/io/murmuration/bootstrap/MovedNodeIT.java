@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * without an admin request.
  */
 @Tag("slow")
+@Tag("parallel")
 final class MovedNodeIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int SOME = 100;

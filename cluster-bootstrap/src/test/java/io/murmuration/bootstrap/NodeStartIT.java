@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the errors of a node process that cannot start. */
 @Tag("extended")
+@Tag("parallel")
 final class NodeStartIT {
     private static final Duration LONG = Duration.ofMinutes(2);
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * client enable links, and two use Artery alone.
  */
 @Tag("slow")
+@Tag("alone")
 final class RollingRestartIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final int NODES = 5;

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A host, a client and the test kit of a sharded service return the pages that one group returns. */
 @Tag("extended")
+@Tag("parallel")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ShardedPagesIT {
     record Note(String text) {}

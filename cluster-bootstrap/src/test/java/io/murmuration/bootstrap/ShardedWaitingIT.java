@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Waits stay parked on real nodes while their shard moves and its leader stops. */
 @Tag("slow")
+@Tag("parallel")
 final class ShardedWaitingIT {
     private static final Duration FOREVER = Duration.ofHours(1);
     private static final int HOSTS = 4;

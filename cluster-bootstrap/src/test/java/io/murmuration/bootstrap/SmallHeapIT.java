@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** No load of {@link SmallHeapNode} exhausts a heap of 128 MB with default settings. */
 @Tag("slow")
+@Tag("parallel")
 final class SmallHeapIT {
 
     @ParameterizedTest

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Verifying a snapshot does not exhaust the heap, although a second copy of the state would. */
 @Tag("slow")
+@Tag("parallel")
 final class SnapshotCheckHeapIT {
 
     /** With assignable fields, its decoded copy cannot share anything with it. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("parallel")
 @Timeout(180)
 final class EntityBrowserIT {
     private static final String MARKUP = "<img src=x> {a, b}";

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Imports, shows, exports, reshards and purges a service with the command line. No node has all shards. */
 @Timeout(600)
 @Tag("extended")
+@Tag("parallel")
 final class OwnDataIT {
     private static final String DEFINITION = " --definition " + People.class.getName() + ".SERVICE";
     private static final String SECRET = "Vb9HgTy4Lm";

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Fills a small volume that holds only one node's {@code tables}. It is mounted in that process's own namespace. */
 @Tag("slow")
+@Tag("parallel")
 final class FullDiskIT {
 
     private static final String MOUNT = "mount -t tmpfs -o size=128m tables \"$0\" && exec \"$@\"";

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("parallel")
 final class ServiceIT {
     private final HttpClient http = HttpClient.newHttpClient();
     private MurmurationNode node;
