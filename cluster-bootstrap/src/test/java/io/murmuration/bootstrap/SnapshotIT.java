@@ -51,6 +51,7 @@ final class SnapshotIT {
         cluster.run(() -> {
             nodes.all().forEach(node -> node.options("-Dpadding=500"));
             nodes.start();
+            nodes.leader(nodes.all());
             assertThat(TallyNodes.answer(nodes.get(1), SOME_STATE)).isEqualTo("kept");
         });
     }
