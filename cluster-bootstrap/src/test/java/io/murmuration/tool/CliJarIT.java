@@ -53,7 +53,11 @@ final class CliJarIT {
         assertThat(run("--version").strip()).isEqualTo("Murmuration " + VersionTest.ofThePom());
         assertThat(run("journal", "inspect", "n1")).contains("large");
         assertThat(run("journal", "dump", "n1", "--group", "large", "--records"))
-                .contains("Add");
+                .contains("Add")
+                .doesNotContain("Add[amount=7]");
+        String application = classes.resolveSibling("test-classes").toString();
+        assertThat(run("journal", "dump", "n1", "--group", "large", "--records", "--class-path", application))
+                .contains("Add[amount=7]");
     }
 
     private String run(String... arguments) throws Exception {
@@ -67,6 +71,7 @@ final class CliJarIT {
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
         builder.environment().put("MURMURATION_ADMIN_TOKEN", AdminNodes.TOKEN);
+        builder.environment().remove("CLASSPATH");
         Process process = builder.start();
         try {
             assertThat(process.waitFor()).as(Files.readString(err)).isZero();

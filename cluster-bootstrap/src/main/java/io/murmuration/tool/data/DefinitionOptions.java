@@ -3,22 +3,16 @@ package io.murmuration.tool.data;
 import io.murmuration.Group;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.tool.cli.ClassPathOption;
 import io.murmuration.tool.cli.CommandException;
-import java.io.File;
-import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that supply the application's classes. */
@@ -35,11 +29,8 @@ public final class DefinitionOptions {
                     "The static field or method that gives the application's ShardedGroup, Group or StateMachine.")
     private @Nullable String definition;
 
-    @Option(
-            names = "--class-path",
-            paramLabel = "PATH",
-            description = "The application's jars and directories, as for java -cp.")
-    private String classPath = "";
+    @Mixin
+    private ClassPathOption classPath = new ClassPathOption();
 
     public boolean isGiven() {
         return definition != null;
@@ -52,7 +43,7 @@ public final class DefinitionOptions {
         }
         int dot = Math.max(definition.lastIndexOf('.'), definition.lastIndexOf('#'));
         try {
-            ClassLoader loader = new URLClassLoader(urls(), DefinitionOptions.class.getClassLoader());
+            ClassLoader loader = classPath.loader();
             if (loader.getResource(definition.replace('.', '/') + ".class") != null) {
                 throw CommandException.unusable(
                         definition + " is a class. Add a dot and the name of its member. " + HOW);
@@ -64,7 +55,7 @@ public final class DefinitionOptions {
                     loader);
         } catch (InvocationTargetException | ExceptionInInitializerError thrown) {
             throw CommandException.unusable(definition + " has thrown " + thrown.getCause() + ". " + HOW);
-        } catch (ReflectiveOperationException | LinkageError | IOException missing) {
+        } catch (ReflectiveOperationException | LinkageError missing) {
             throw CommandException.unusable(definition + " cannot be loaded (" + missing + "). " + HOW);
         }
     }
@@ -103,22 +94,5 @@ public final class DefinitionOptions {
         return member.getName().equals(name)
                 && Modifier.isStatic(member.getModifiers())
                 && List.of(ShardedGroup.class, Group.class, StateMachine.class).contains(type);
-    }
-
-    private URL[] urls() throws IOException {
-        List<URL> urls = new ArrayList<>();
-        for (String entry : classPath.split(File.pathSeparator, -1)) {
-            if (entry.endsWith("*")) {
-                try (DirectoryStream<Path> jars =
-                        Files.newDirectoryStream(Path.of(entry.substring(0, entry.length() - 1)), "*.jar")) {
-                    for (Path jar : jars) {
-                        urls.add(jar.toUri().toURL());
-                    }
-                }
-            } else if (!entry.isEmpty()) {
-                urls.add(Path.of(entry).toUri().toURL());
-            }
-        }
-        return urls.toArray(URL[]::new);
     }
 }

@@ -71,21 +71,22 @@ final class CommandReader implements AutoCloseable {
     }
 
     /** Starts serialization. If the application's configuration is unusable, prints a note and uses the defaults. */
-    static CommandReader open(PrintWriter notes) {
+    static CommandReader open(ClassLoader loader, PrintWriter notes) {
         try {
-            return started(ConfigFactory.load());
+            return started(ConfigFactory.load(loader), loader);
         } catch (Exception | LinkageError e) {
             // Scala throws checked exceptions without declaring them, for example for a missing class.
             notes.println("The application's configuration cannot be loaded (" + e.getMessage()
                     + "), so commands that need its serializers are shown as bytes.");
-            return started(ConfigFactory.defaultReference());
+            return started(ConfigFactory.defaultReference(), loader);
         }
     }
 
-    private static CommandReader started(Config config) {
+    private static CommandReader started(Config config, ClassLoader loader) {
         ActorSystem system = ActorSystem.create(
                 "murmuration-tool",
-                ConfigFactory.parseString(QUIET).withFallback(config).resolve());
+                ConfigFactory.parseString(QUIET).withFallback(config).resolve(),
+                loader);
         try {
             return new CommandReader(system, StoredForms.of(system));
         } catch (Exception | LinkageError e) {

@@ -3,6 +3,7 @@ package io.murmuration.tool.journal;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.persistence.JournalInspection;
 import io.murmuration.tool.cli.ByteProgress;
+import io.murmuration.tool.cli.ClassPathOption;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import java.io.PrintWriter;
@@ -108,6 +109,7 @@ public final class JournalCommand implements Runnable {
     int dump(
             @Mixin Folder folder,
             @Mixin Selection selection,
+            @Mixin ClassPathOption classPath,
             @Mixin Form form,
             @Option(
                             names = "--records",
@@ -118,6 +120,7 @@ public final class JournalCommand implements Runnable {
         return walk(
                 folder,
                 selection,
+                classPath,
                 records,
                 commands -> form.json
                         ? new JsonLines(out(), commands, JsonLines.Bytes.SHORT)
@@ -128,12 +131,17 @@ public final class JournalCommand implements Runnable {
             name = "export",
             description = "Prints a group's log entries as JSON lines with the full payload, for other tools.",
             mixinStandardHelpOptions = true)
-    int export(@Mixin Folder folder, @Mixin Selection selection) {
-        return walk(folder, selection, false, commands -> new JsonLines(out(), commands, JsonLines.Bytes.WHOLE));
+    int export(@Mixin Folder folder, @Mixin Selection selection, @Mixin ClassPathOption classPath) {
+        return walk(
+                folder, selection, classPath, false, commands -> new JsonLines(out(), commands, JsonLines.Bytes.WHOLE));
     }
 
     private int walk(
-            Folder folder, Selection selection, boolean records, Function<CommandReader, EntryWalk.Sink> sink) {
+            Folder folder,
+            Selection selection,
+            ClassPathOption classPath,
+            boolean records,
+            Function<CommandReader, EntryWalk.Sink> sink) {
         if (selection.from < 1 || selection.to < selection.from) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -141,7 +149,7 @@ public final class JournalCommand implements Runnable {
                             + " is invalid; --from must be at least 1, and --to must not be less than --from.");
         }
         try (JournalInspection inspection = folder.open();
-                CommandReader commands = CommandReader.open(err())) {
+                CommandReader commands = CommandReader.open(classPath.loader(), err())) {
             ReplicaFacts replica = ReplicaFacts.choose(inspection, selection.group, selection.node);
             EntryWalk walk = new EntryWalk(replica, selection.from, selection.to, records, sink.apply(commands));
             inspection.events(replica.persistenceId(), 1, Long.MAX_VALUE, walk::take);
