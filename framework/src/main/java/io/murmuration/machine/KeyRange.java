@@ -1,5 +1,6 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.Refusals;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -26,7 +27,7 @@ public record KeyRange(String from, Optional<String> until, int limit) {
         requireUnicode(from);
         until.ifPresent(KeyRange::requireUnicode);
         if (limit < 1) {
-            throw new IllegalArgumentException("The limit of a page is " + limit + "; it must be at least 1.");
+            throw new IllegalArgumentException(Refusals.INVALID_KEY_LIMIT + limit + "; " + Refusals.LIMIT_TOO_LOW);
         }
         limit = Math.min(limit, LIMIT_MAX);
     }
@@ -104,8 +105,9 @@ public record KeyRange(String from, Optional<String> until, int limit) {
     }
 
     private static void requireUnicode(String bound) {
-        if (Keys.unpairedSurrogate(Objects.requireNonNull(bound, "A bound of a key range is null.")) >= 0) {
-            throw new IllegalArgumentException("A bound of a key range has an unpaired surrogate; use valid Unicode.");
+        if (Keys.unpairedSurrogate(Objects.requireNonNull(bound, Refusals.INVALID_KEY_BOUND + "is null.")) >= 0) {
+            throw new IllegalArgumentException(
+                    Refusals.INVALID_KEY_BOUND + "has an unpaired surrogate; use valid Unicode.");
         }
     }
 }

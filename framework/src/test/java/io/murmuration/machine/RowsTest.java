@@ -162,6 +162,96 @@ final class RowsTest {
     }
 
     @Test
+    void aQueryRefusesThePositionOfAnotherList() {
+        Table<Integer> others = Table.of("others", Integer.class);
+        Index<Integer, Integer> negated = NUMBERS.index("negated", number -> -number);
+        deploy(builder().table(others).index(VALUE).index(negated));
+        List<Function<Optional<String>, RowPage<Integer>>> lists = new ArrayList<>();
+        for (String entity : List.of("a", "b")) {
+            fill(entity, 3);
+            apply(running(entity, rows -> List.of("x", "y").forEach(key -> rows.put(others, key, 1))));
+        }
+        for (RowRange<Integer> all : List.of(NUMBERS.all(), others.all(), VALUE.all(), negated.all())) {
+            for (RowRange<Integer> range :
+                    List.of(all.limitedTo(1), all.limitedTo(1).descending())) {
+                lists.add(next -> state.rows(range.continuingAt(next)));
+                lists.add(next -> state.rowsOf("a").page(range.continuingAt(next)));
+                lists.add(next -> state.rowsOf("b").page(range.continuingAt(next)));
+            }
+        }
+        for (var own : lists) {
+            Optional<String> next = own.apply(Optional.empty()).next();
+            assertThat(own.apply(next).entries()).hasSize(1);
+            assertThat(lists)
+                    .filteredOn(other -> !other.equals(own))
+                    .allSatisfy(other ->
+                            assertThatThrownBy(() -> other.apply(next)).hasMessageContaining("does not belong"));
+        }
+    }
+
+    @Test
+    void aPositionOutlastsMovedBoundsUnlessItIsPastTheirEnd() {
+        fill("a", 5);
+        Optional<String> up = state.rows(VALUE.all().limitedTo(2)).next();
+        Optional<String> down =
+                state.rows(VALUE.all().limitedTo(2).descending()).next();
+
+        assertThat(state.rows(VALUE.between(2, 5).continuingAt(up)).values()).containsExactly(3, 4);
+        assertThat(state.rows(VALUE.is(5).continuingAt(up)).values()).containsExactly(5);
+        assertThat(state.rows(VALUE.is(3).descending().continuingAt(down)).values())
+                .containsExactly(3);
+        for (RowRange<Integer> range : List.of(
+                VALUE.below(3).continuingAt(up), VALUE.is(4).descending().continuingAt(down))) {
+            assertThatThrownBy(() -> state.rows(range)).hasMessageContaining("does not belong");
+        }
+    }
+
+    private RowPage<Integer> pageInFold(RowRange<Integer> range) {
+        List<RowPage<Integer>> read = new ArrayList<>();
+        apply(running("a", rows -> read.add(rows.page(range))));
+        return read.get(0);
+    }
+
+    @Test
+    void aFoldNeitherTagsNorChecksPositionsSoThatItsLogReplaysUnchanged() {
+        fill("a", 3);
+        assertThat(pageInFold(NUMBERS.all().limitedTo(1)).next()).contains("723200");
+        assertThat(pageInFold(NUMBERS.all().limitedTo(1).descending()).next()).contains("8dcdff");
+
+        RowRange<Integer> reversed = NUMBERS.all().continuingAt(Optional.of("8dcdff"));
+        assertThat(pageInFold(reversed)).isEqualTo(new RowPage<>(List.of(), Optional.empty()));
+        assertThatThrownBy(() -> state.rowsOf("a").page(reversed)).hasMessageContaining("does not belong");
+    }
+
+    /** A fold reads positions as a node of release 0.4.0 does. */
+    @Test
+    void foldsAndQueriesContinueAtEachOthersPositions() {
+        List<String> keys = List.of("\0", "\0\0", "\1", "\2", "a", "a\0", "a\1", "a\udbff\udfff", "b", "\u0080");
+        apply(running("a", rows -> keys.forEach(key -> rows.put(NUMBERS, key, 1))));
+        for (RowRange<Integer> range : List.of(
+                NUMBERS.all(),
+                NUMBERS.all().descending(),
+                VALUE.is(1),
+                VALUE.is(1).descending())) {
+            List<RowPage.Entry<Integer>> all = pageInFold(range).entries();
+            for (int read = 1; read < keys.size(); read++) {
+                Optional<String> plain = pageInFold(range.limitedTo(read)).next();
+                Optional<String> tagged =
+                        state.rowsOf("a").page(range.limitedTo(read)).next();
+
+                assertThat(all.subList(read, keys.size()))
+                        .isEqualTo(pageInFold(range.continuingAt(tagged)).entries())
+                        .isEqualTo(state.rowsOf("a")
+                                .page(range.continuingAt(tagged))
+                                .entries())
+                        .isEqualTo(state.rowsOf("a")
+                                .page(range.continuingAt(plain))
+                                .entries());
+            }
+        }
+    }
+
+    @Test
     void aFoldSeesItsOwnChangesAndARejectionUndoesThem() {
         apply(new Run("a", rows -> {
             rows.put(NUMBERS, "r", 1);

@@ -7,6 +7,7 @@ import io.murmuration.core.apply.feed.FeedReader;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityRefused;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
@@ -62,7 +63,7 @@ public final class QueryEvaluator {
             LOG.debug("[{} machine] a query failed query={} index={}", group, name, index, thrown);
             NotAppliedException.QueryFailed failed = new NotAppliedException.QueryFailed(
                     "The query " + name + " failed at index " + index + " of group " + group + ": " + describe(thrown)
-                            + (thrown instanceof EntityRefused
+                            + (thrown instanceof EntityRefused || Refusals.isOfRange(thrown)
                                     ? ""
                                     : " Fix the query handler: it must return a result in every state."));
             failed.addSuppressed(thrown);

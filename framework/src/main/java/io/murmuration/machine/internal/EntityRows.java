@@ -1,6 +1,7 @@
 package io.murmuration.machine.internal;
 
 import io.murmuration.machine.Index;
+import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
@@ -123,12 +124,14 @@ public final class EntityRows implements Rows {
                 countRead(bytes);
                 return entries.add(new Page.Entry<>(position, (T) cell.value()));
             };
-            Optional<String> next = new PageScan(source, kinds, cells(), spec.positions(), filler)
-                    .within(table, entity, generation(table));
+            KeyRange positions = meta == null ? spec.checkedPositions(entity) : spec.positions();
+            Optional<String> next =
+                    new PageScan(source, kinds, cells(), positions, filler).within(table, entity, generation(table));
             if (entries.isEmpty()) {
                 countRead(0);
             }
-            return spec.rowsOf(new Page<>(entries, next), entity);
+            Page<T> page = new Page<>(entries, next);
+            return meta == null ? spec.answerOf(page, entity) : spec.rowsOf(page, entity);
         });
     }
 

@@ -71,7 +71,7 @@ public record PageQuery<S, E, Q, R>(
         Function<Q, RangeSpec<T>> spec = query -> RangeSpec.of(range.apply(query));
         return new PageQuery<S, T, Q, R>(
                 spec.andThen(RangeSpec::source),
-                spec.andThen(RangeSpec::positions),
-                (page, query) -> answer.apply(spec.apply(query).rowsOf(page, null), query));
+                spec.andThen(rows -> rows.checkedPositions(null)),
+                (page, query) -> answer.apply(spec.apply(query).answerOf(page, null), query));
     }
 }

@@ -65,6 +65,23 @@ public record RangeSpec<T>(Function<Boolean, PageSource> bounds, boolean descend
         return new RangeSpec<>(bounds, descends, positions.continuingAt(next));
     }
 
+    /** The positions for a query, which refuses one of another list. {@code owner} is null across entities. */
+    public KeyRange checkedPositions(@Nullable String owner) {
+        return positions.from().isEmpty()
+                ? positions
+                : new KeyRange(
+                        new QueryPositions(source(), owner).checked(positions.from()),
+                        positions.until(),
+                        positions.limit());
+    }
+
+    /** Like {@link #rowsOf} for a query, whose next position names its list. */
+    public RowPage<T> answerOf(Page<T> page, @Nullable String owner) {
+        return rowsOf(
+                new Page<>(page.entries(), page.next().map(next -> new QueryPositions(source(), owner).tagged(next))),
+                owner);
+    }
+
     /** Gives the rows of a page their keys in place of their positions. {@code owner} is null across entities. */
     public RowPage<T> rowsOf(Page<T> page, @Nullable String owner) {
         PageSource source = source();

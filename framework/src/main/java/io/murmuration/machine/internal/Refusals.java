@@ -1,6 +1,7 @@
 package io.murmuration.machine.internal;
 
 import io.murmuration.machine.spi.EntityRefused;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the exceptions with which a dry run refuses a fold, whether or not its machine rejects on exceptions. */
@@ -16,6 +17,16 @@ public final class Refusals {
 
     /** Follows {@link #INVALID_RANGE} if the position is the cause. */
     public static final String INVALID_POSITION = "Pass the \"next\" of the previous page unchanged.";
+
+    /** Follows {@link #INVALID_RANGE} if the position is well-formed, but no page of this range has returned it. */
+    public static final String FOREIGN_POSITION =
+            "Its position does not belong to this list. After a change of the filter or order, start without one.";
+
+    /** Begins the refusal of a key range's limit. */
+    public static final String INVALID_KEY_LIMIT = "The limit of a page is ";
+
+    /** Begins the refusal of a bound of entity keys or row keys. */
+    public static final String INVALID_KEY_BOUND = "A bound of a key range ";
 
     /** Declines to retry all timers. */
     public static final String NONE_SET_ASIDE = "No timer is set aside.";
@@ -54,6 +65,12 @@ public final class Refusals {
 
     static RuntimeException ofRange(String remedy) {
         return ofInput(INVALID_RANGE + " " + remedy, null);
+    }
+
+    /** Whether this refuses the limit, a bound or the position of a page, which a query's caller chooses. */
+    public static boolean isOfRange(Throwable thrown) {
+        return Stream.of(INVALID_RANGE, INVALID_KEY_LIMIT, INVALID_KEY_BOUND)
+                .anyMatch(String.valueOf(thrown.getMessage())::startsWith);
     }
 
     /** Whether every replica throws this, so that it may decide a result. */

@@ -3,6 +3,7 @@ package io.murmuration.machine.internal;
 import io.murmuration.machine.Index;
 import io.murmuration.machine.RowRange;
 import io.murmuration.machine.Table;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +35,16 @@ public record TableSpec<T>(String name, Class<T> type) implements Table<T> {
 
     @Override
     public RowRange<T> between(String from, String until) {
-        return RangeSpec.of(name, "", () -> CellKeys.part(from), () -> CellKeys.part(until));
+        return RangeSpec.of(name, "", () -> CellKeys.part(bound(from)), () -> CellKeys.part(bound(until)));
     }
 
     @Override
     public RowRange<T> withPrefix(String prefix) {
-        byte[] from = CellKeys.escaped(CellKeys.utf8(prefix));
+        byte[] from = CellKeys.escaped(bound(prefix));
         return RangeSpec.of(name, "", () -> from, () -> CellKeys.endOf(from));
+    }
+
+    private static byte[] bound(String key) {
+        return CellKeys.utf8(Objects.requireNonNull(key, Refusals.INVALID_KEY_BOUND + "is null."));
     }
 }

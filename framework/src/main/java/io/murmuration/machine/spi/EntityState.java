@@ -144,7 +144,7 @@ public record EntityState<E>(EntitySchema<E> schema, EntityTable table) implemen
     @Override
     public <T> RowPage<T> rows(RowRange<T> range) {
         RangeSpec<T> spec = RangeSpec.of(range);
-        return spec.rowsOf(spec.source().page(this, spec.positions()), null);
+        return spec.answerOf(spec.source().page(this, spec.checkedPositions(null)), null);
     }
 
     /**
