@@ -52,6 +52,8 @@ paths:
           $ref: '#/components/responses/tooSlow'
         '413':
           $ref: '#/components/responses/tooLarge'
+        '415':
+          $ref: '#/components/responses/unsupportedEncoding'
         '429':
           $ref: '#/components/responses/overloaded'
         '503':
@@ -112,6 +114,8 @@ paths:
           $ref: '#/components/responses/rejected'
         '413':
           $ref: '#/components/responses/tooLarge'
+        '415':
+          $ref: '#/components/responses/unsupportedEncoding'
         '429':
           $ref: '#/components/responses/overloaded'
         '503':
@@ -222,6 +226,8 @@ paths:
           $ref: '#/components/responses/rejected'
         '413':
           $ref: '#/components/responses/tooLarge'
+        '415':
+          $ref: '#/components/responses/unsupportedEncoding'
         '429':
           $ref: '#/components/responses/overloaded'
         '503':
@@ -483,6 +489,9 @@ components:
       description: |
         The body exceeds 64 KiB ("too-large"), whether it has a Content-Length or is chunked. The request had no effect. The
         node answers at once and discards the rest of the body for up to 60 seconds.
+      content: *problem
+    unsupportedEncoding:
+      description: The body has a Content-Encoding ("unsupported-encoding"). The request had no effect. Send it uncompressed.
       content: *problem
     overloaded:
       description: Too many requests are in flight ("overloaded"). The request had no effect. Retry after Retry-After.

@@ -32,7 +32,14 @@ final class Bodies {
     }
 
     /** Throws a {@link Refusal} if the headers already rule the body out. */
-    void check(HttpEntity body) {
+    void check(HttpRequest request) {
+        HttpEntity body = request.entity();
+        if (!body.isKnownEmpty() && Headers.namesEncoding(request)) {
+            throw new Refusal(Problem.of(
+                            Problem.Code.UNSUPPORTED_ENCODING,
+                            "This service decodes no Content-Encoding. Send the body uncompressed, without that header.")
+                    .withHeader("Accept-Encoding", "identity"));
+        }
         if (body.getContentLengthOption().orElse(0) > bytesMax) {
             throw tooLarge();
         }

@@ -276,7 +276,7 @@ final class Endpoint {
         Duration timeout = Duration.ofSeconds(wait.orElse(kind.hasCondition() ? max : 0));
         if (isPost(request)) {
             parameters.requireNone();
-            bodies.check(request.entity());
+            bodies.check(request);
         }
         if (kind.isCommand()) {
             String key = Headers.single(request, IdempotencyKeys.HEADER);

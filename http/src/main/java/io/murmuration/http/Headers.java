@@ -27,6 +27,17 @@ final class Headers {
         return value;
     }
 
+    /** Whether Content-Encoding lists anything but "identity". */
+    static boolean namesEncoding(HttpRequest request) {
+        for (HttpHeader header : request.getHeaders()) {
+            if (header.is("content-encoding")
+                    && !header.value().replaceAll("(?i)identity|,", "").isBlank()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether the caller lists "unquoted" among its preferences (RFC 7240). */
     static boolean prefersUnquoted(HttpRequest request) {
         for (HttpHeader header : request.getHeaders()) {

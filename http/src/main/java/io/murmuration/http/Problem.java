@@ -60,6 +60,7 @@ record Problem(
         OFFSET_LOST(410, "Offset lost"),
         TOO_LARGE(413, "Too large"),
         NOT_JSON(415, "Not JSON"),
+        UNSUPPORTED_ENCODING(415, "Unsupported encoding"),
         KEY_REUSED(422, "Idempotency key reused"),
         UNSUPPORTED(422, "Unsupported request"),
         FAILED(500, "The service failed"),

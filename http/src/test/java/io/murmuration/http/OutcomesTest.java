@@ -110,6 +110,21 @@ final class OutcomesTest {
     }
 
     @Test
+    void refusesABodyWithAContentEncoding() throws IOException {
+        for (String coding :
+                new String[] {"gzip", "BR", "identity, zstd", "identity\r\nContent-Encoding: deflate", "?"}) {
+            for (String path : new String[] {"/add", "/value-of", "/reached"}) {
+                Wire.Reply reply = post(PORT, path, add("encoded", 1), "Content-Encoding: " + coding);
+                assertThat(reply.summary()).as(coding).isEqualTo("415 unsupported-encoding not-applied");
+                assertThat(reply.headers()).containsEntry("Accept-Encoding", "identity");
+            }
+        }
+        assertThat(post(PORT, "/add", add("encoded", 1), "Content-Encoding: Identity")
+                        .summary())
+                .isEqualTo("200 \"1\"");
+    }
+
+    @Test
     void acceptsOnlyJsonAndTheOperationsMethod() throws IOException {
         assertThat(post(PORT, "/add", add("form", 1), "Content-Type: text/plain")
                         .summary())

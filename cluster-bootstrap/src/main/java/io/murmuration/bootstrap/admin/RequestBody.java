@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
@@ -45,6 +46,9 @@ final class RequestBody {
         if (!request.entity().getContentType().mediaType().equals(MediaTypes.APPLICATION_JSON)) {
             throw new ApiException(415, "bad_request", "Send admin requests with Content-Type: application/json.");
         }
+        if (!request.entity().isKnownEmpty() && namesEncoding(request)) {
+            throw new ApiException(415, "bad_request", "Send admin requests uncompressed, without Content-Encoding.");
+        }
         return request.entity()
                 .withSizeLimit(BYTES_MAX)
                 .toStrict(READ_MILLIS, materializer)
@@ -54,6 +58,16 @@ final class RequestBody {
                     }
                     return parse(entity.getData().utf8String());
                 });
+    }
+
+    private static boolean namesEncoding(HttpRequest request) {
+        for (HttpHeader header : request.getHeaders()) {
+            if (header.is("content-encoding")
+                    && !header.value().replaceAll("(?i)identity|,", "").isBlank()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static ApiException unreadable(Throwable cause) {

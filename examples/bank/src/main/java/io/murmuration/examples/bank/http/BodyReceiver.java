@@ -1,14 +1,17 @@
 package io.murmuration.examples.bank.http;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
@@ -29,7 +32,7 @@ final class BodyReceiver {
 
     private BodyReceiver() {}
 
-    /** Passes the body to {@code handler}, or answers 413 or 408 without calling it. */
+    /** Passes the body to {@code handler}, or answers 408, 413 or 415 without calling it. */
     static CompletionStage<HttpResponse> receive(
             HttpRequest request,
             Duration timeout,
@@ -49,9 +52,21 @@ final class BodyReceiver {
                 .thenCompose(Function.identity());
         return received.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((body, failure) -> failure == null
-                        ? handler.apply(body.toArray())
+                        ? handleUnlessEncoded(request, body, handler)
                         : CompletableFuture.completedFuture(rejection(failure, ended)))
                 .thenCompose(Function.identity());
+    }
+
+    private static CompletionStage<HttpResponse> handleUnlessEncoded(
+            HttpRequest request, ByteString body, Function<byte[], CompletionStage<HttpResponse>> handler) {
+        Optional<Problem> refusal =
+                Problem.ofEncodings(StreamSupport.stream(request.getHeaders().spliterator(), false)
+                        .filter(header -> header.is("content-encoding"))
+                        .map(HttpHeader::value)
+                        .toList());
+        return refusal.isPresent() && body.nonEmpty()
+                ? CompletableFuture.completedFuture(refusal.get().response())
+                : handler.apply(body.toArray());
     }
 
     private static ByteString append(ByteString body, ByteString chunk, CompletableFuture<ByteString> received) {

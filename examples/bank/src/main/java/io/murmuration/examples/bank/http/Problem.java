@@ -3,6 +3,8 @@ package io.murmuration.examples.bank.http;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.examples.bank.ledger.Names;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
@@ -49,6 +51,17 @@ public record Problem(
                 "too-large",
                 "Body too large",
                 "The body exceeds 64 KiB (65,536 bytes). Send one payment per request.");
+    }
+
+    /** Refuses a body if the values of its Content-Encoding list anything but "identity". */
+    public static Optional<Problem> ofEncodings(List<String> values) {
+        return String.join(",", values).replaceAll("(?i)identity|,", "").isBlank()
+                ? Optional.empty()
+                : Optional.of(of(
+                        415,
+                        "unsupported-encoding",
+                        "Unsupported encoding",
+                        "The bank decodes no Content-Encoding. Send the body uncompressed, without that header."));
     }
 
     static Problem tooSlow() {

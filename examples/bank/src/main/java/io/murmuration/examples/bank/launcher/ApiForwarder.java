@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -42,6 +43,11 @@ final class ApiForwarder implements AutoCloseable {
         byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
         if (body.length > BODY_BYTES_MAX) {
             return Response.of(Problem.tooLarge());
+        }
+        Optional<Problem> encoded =
+                Problem.ofEncodings(exchange.getRequestHeaders().getOrDefault("Content-Encoding", List.of()));
+        if (encoded.isPresent() && body.length > 0) {
+            return Response.of(encoded.get());
         }
         boolean payment = method.equals("POST");
         String key = exchange.getRequestHeaders().getFirst(KEY);

@@ -81,6 +81,16 @@ class OversizedBodyTest {
         assertThat(send("PUT", "/accounts/b", fits).statusCode()).isEqualTo(201);
     }
 
+    @ParameterizedTest
+    @CsvSource({"gzip, 415", "'identity, br', 415", "identity, 400"})
+    void refusesAnEncodedBodyBeforeItParsesIt(String coding, int status) throws Exception {
+        try (Socket socket = start("Content-Encoding: " + coding + "\r\nContent-Length: 1\r\n\r\nx")) {
+            socket.shutdownOutput();
+
+            assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("HTTP/1.1 " + status);
+        }
+    }
+
     /** The chunked body is a single chunk, which Pekko's parser refuses by itself. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -129,6 +129,14 @@ class PageServerTest {
     }
 
     @Test
+    void forwardsNoEncodedBody() throws Exception {
+        assertThat(send("POST", "transfers", "Idempotency-Key", "k", "Content-Encoding", "gzip")
+                        .statusCode())
+                .isEqualTo(415);
+        assertThat(forwarded).isEmpty();
+    }
+
+    @Test
     void retriesAPaymentOnlyWithItsKey() throws Exception {
         assertThat(send("POST", "accounts/a/deposits").statusCode()).isEqualTo(400);
         assertThat(forwarded).isEmpty();
