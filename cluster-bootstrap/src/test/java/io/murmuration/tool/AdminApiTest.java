@@ -22,6 +22,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,6 +135,25 @@ final class AdminApiTest {
             """)
     void refusesWithAReason(String method, String path, String body, int status, String reason) throws Exception {
         assertThat(json(method, path, body, status).path("error").asText()).contains(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"gzip, 415", "'identity, br', 415", "identity, 200"})
+    void refusesABodyWithAContentEncoding(String coding, int status) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(nodes.url("n1") + "/murmuration/undrain"))
+                .headers("Authorization", "Bearer " + AdminNodes.TOKEN, "Content-Type", "application/json")
+                .header("Content-Encoding", coding)
+                .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                .build();
+
+        assertThat(HTTP.send(request, HttpResponse.BodyHandlers.ofString()).statusCode())
+                .isEqualTo(status);
+    }
+
+    @Test
+    void aDownloadWithConnectionCloseMayTakeHours() {
+        assertThat(node.system().settings().config().getDuration("pekko.http.server.linger-timeout"))
+                .isGreaterThan(Duration.ofHours(1));
     }
 
     @Test

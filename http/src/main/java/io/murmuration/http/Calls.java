@@ -98,21 +98,30 @@ final class Calls {
                         found.value(), found.version(), !exchange.known().contains(found.version())));
         return version == null
                 ? next
-                : orAtTimeout(next, () -> CompletableFuture.completedFuture(new Answer(null, version, false)));
+                : orElse(
+                        next,
+                        () -> CompletableFuture.completedFuture(new Answer(null, version, false)),
+                        () -> changed(exchange, query, null));
     }
 
     private static <A> CompletionStage<Answer> until(
             Exchange exchange, Query<A> query, Predicate<? super A> condition) {
         Supplier<CompletionStage<Answer>> current = () -> exchange.query(query).thenApply(Answer::of);
         return exchange.waits()
-                ? orAtTimeout(exchange.await(query, condition).thenApply(Answer::of), current)
+                ? orElse(exchange.await(query, condition).thenApply(Answer::of), current, current)
                 : current.get();
     }
 
-    private static CompletionStage<Answer> orAtTimeout(
-            CompletionStage<Answer> wait, Supplier<CompletionStage<Answer>> instead) {
-        return wait.exceptionallyCompose(failure -> Failures.cause(failure) instanceof TimeoutException
-                ? instead.get()
-                : CompletableFuture.failedFuture(failure));
+    private static CompletionStage<Answer> orElse(
+            CompletionStage<Answer> wait,
+            Supplier<CompletionStage<Answer>> atTimeout,
+            Supplier<CompletionStage<Answer>> atClose) {
+        return wait.exceptionallyCompose(failure -> {
+            Throwable cause = Failures.cause(failure);
+            if (cause instanceof TimeoutException) {
+                return atTimeout.get();
+            }
+            return cause instanceof Exchange.CallerClosed ? atClose.get() : CompletableFuture.failedFuture(failure);
+        });
     }
 }

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Connection}. Pekko HTTP notices a closed socket only while it reads, so this stage always asks for the next
  * request, which needs a pipelining-limit of 2.
  *
- * <p>It also closes the connections, because Pekko HTTP's termination resets one even if its last response has not been
- * written yet.
+ * <p>When the server stops, it also closes each connection after its last response.
  */
 final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> {
     private final Inlet<HttpRequest> in = Inlet.create("Connections.in");
@@ -48,17 +47,18 @@ final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> 
 
     @Override
     public GraphStageLogic createLogic(Attributes attributes) {
-        return new Logic();
+        return new Logic(Connection.of(attributes));
     }
 
     private final class Logic extends GraphStageLogic {
-        private final Connection connection = new Connection();
+        private final Connection connection;
         private final CompletableFuture<Done> ended = new CompletableFuture<>();
         private final AsyncCallback<Done> wake = createAsyncCallback(woken -> advance());
         private @Nullable HttpRequest next;
 
-        Logic() {
+        Logic(Connection connection) {
             super(shape);
+            this.connection = connection;
             setHandlers(in, out, new AbstractInOutHandler() {
                 @Override
                 public void onPush() {
@@ -73,7 +73,7 @@ final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> 
 
                 @Override
                 public void onUpstreamFinish() {
-                    connection.close();
+                    connection.requestsEnded().complete(null);
                     advance();
                 }
             });
@@ -86,7 +86,7 @@ final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> 
 
         private void advance() {
             if (closing) {
-                connection.close();
+                connection.serverStops();
             }
             if (next != null && isAvailable(out)) {
                 push(out, next);
@@ -102,7 +102,6 @@ final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> 
 
         @Override
         public void postStop() {
-            connection.close();
             open.remove(this);
             ended.complete(Done.getInstance());
         }

@@ -24,6 +24,11 @@ final class Exchange {
      */
     record Options(@Nullable String key, Duration timeout, boolean wantsVersion, KnownVersions known) {}
 
+    /** Ends a wait whose caller has closed the connection. If it has closed only its own half, it gets a response. */
+    static final class CallerClosed extends CancellationException {
+        private static final long serialVersionUID = 1L;
+    }
+
     /** A version is a linearizable read, which needs time even if the caller does not wait. */
     private final Duration readTimeout;
 
@@ -35,6 +40,7 @@ final class Exchange {
     private Problem.Outcome outcome = Problem.Outcome.NOT_APPLIED;
     private @Nullable CompletableFuture<?> wait;
     private boolean interrupted;
+    private volatile boolean callerClosed;
     private boolean aborted;
     private boolean answered;
 
@@ -109,6 +115,14 @@ final class Exchange {
 
     /** Starts a wait that {@link #interrupt} cancels. */
     <T> CompletionStage<T> interruptible(Supplier<CompletableFuture<T>> start) {
+        return startWait(start)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        callerClosed && Failures.cause(failure) instanceof CancellationException
+                                ? new CallerClosed()
+                                : failure));
+    }
+
+    private <T> CompletionStage<T> startWait(Supplier<CompletableFuture<T>> start) {
         synchronized (this) {
             if (interrupted) {
                 return CompletableFuture.failedFuture(new CancellationException());
@@ -145,6 +159,12 @@ final class Exchange {
         if (current != null) {
             current.cancel(false);
         }
+    }
+
+    /** Like {@link #interrupt}, with a {@link CallerClosed}. */
+    void callerClosed() {
+        callerClosed = true;
+        interrupt();
     }
 
     /** Sends the response, unless there is one already. The caller's next request finds this one's place free. */

@@ -14,6 +14,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +68,11 @@ final class Failures {
         } else if (failure instanceof InvalidInput invalid) {
             return Problem.of(Code.INVALID, String.valueOf(invalid.getMessage()))
                     .withField(invalid.pointer());
+        } else if (failure instanceof Exchange.CallerClosed) {
+            return retry(
+                    Code.UNAVAILABLE,
+                    reached,
+                    "The caller closed its half of the connection, which ends a wait. Keep it open for the response.");
         } else if (failure instanceof CancellationException) {
             return stopping(reached);
         } else if (failure instanceof NotAppliedException.Rejected rejected) {
@@ -87,7 +93,9 @@ final class Failures {
 
     private Problem rejected(NotAppliedException.Rejected rejected, Source source) {
         if (rejected instanceof NotAppliedException.FoldThrew) {
-            return Problem.of(Code.FAILED, Outcome.REJECTED, "The command failed and changed nothing." + SEE_LOG);
+            return invalidRange(rejected.reason(), Outcome.REJECTED)
+                    .orElseGet(() -> Problem.of(
+                            Code.FAILED, Outcome.REJECTED, "The command failed and changed nothing." + SEE_LOG));
         } else if (rejected instanceof NotAppliedException.KeyReused) {
             return Problem.of(
                     Code.KEY_REUSED,
@@ -116,6 +124,9 @@ final class Failures {
         // Their statuses ask for a corrected request, which must not follow an applied command.
         boolean wrongRequest =
                 failure instanceof NotAppliedException.TooLarge || failure instanceof NotAppliedException.Unsupported;
+        Optional<Problem> invalidRange = failure instanceof NotAppliedException.QueryFailed
+                ? invalidRange(String.valueOf(failure.getMessage()), outcome)
+                : Optional.empty();
         if (failure instanceof NotAppliedException.Overloaded overloaded) {
             long seconds = Math.max(1, (overloaded.retryAfter().toMillis() + 999) / 1000);
             return retry(Code.OVERLOADED, outcome, "The service is overloaded.")
@@ -123,8 +134,8 @@ final class Failures {
         } else if (isRefusedQuery(failure, Refusals.INDEX_NOT_READY)) {
             warn(source, failure);
             return retry(Code.UNAVAILABLE, outcome, "An index that this query needs is being built.");
-        } else if (isRefusedQuery(failure, Refusals.INVALID_RANGE) && outcome != Outcome.APPLIED) {
-            return Problem.of(Code.INVALID, Refusals.INVALID_RANGE + " " + rangeRemedy(failure));
+        } else if (invalidRange.isPresent() && outcome != Outcome.APPLIED) {
+            return invalidRange.get();
         } else if (failure instanceof NotAppliedException.QueryFailed || (wrongRequest && outcome == Outcome.APPLIED)) {
             warn(source, failure);
             return Problem.of(Code.FAILED, outcome, "The query failed." + SEE_LOG);
@@ -145,11 +156,20 @@ final class Failures {
                 && String.valueOf(failure.getMessage()).contains(code);
     }
 
-    private static String rangeRemedy(NotAppliedException failure) {
-        if (isRefusedQuery(failure, Refusals.INVALID_POSITION)) {
+    private static Optional<Problem> invalidRange(String failure, Outcome outcome) {
+        return Stream.of(Refusals.INVALID_RANGE, Refusals.INVALID_KEY_LIMIT, Refusals.INVALID_KEY_BOUND)
+                        .anyMatch(failure::contains)
+                ? Optional.of(Problem.of(Code.INVALID, outcome, Refusals.INVALID_RANGE + " " + rangeRemedy(failure)))
+                : Optional.empty();
+    }
+
+    private static String rangeRemedy(String failure) {
+        if (failure.contains(Refusals.FOREIGN_POSITION)) {
+            return Refusals.FOREIGN_POSITION;
+        } else if (failure.contains(Refusals.INVALID_POSITION)) {
             return "Its position is malformed. " + Refusals.INVALID_POSITION;
         }
-        return isRefusedQuery(failure, Refusals.LIMIT_TOO_LOW) ? "Its limit must be at least 1." : "Check its bounds.";
+        return failure.contains(Refusals.LIMIT_TOO_LOW) ? "Its limit must be at least 1." : "Check its bounds.";
     }
 
     private static Problem retry(Code code, Outcome outcome, String cause) {

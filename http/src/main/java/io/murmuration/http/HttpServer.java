@@ -6,21 +6,21 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.http.javadsl.ConnectionContext;
-import org.apache.pekko.http.javadsl.Http;
-import org.apache.pekko.http.javadsl.ServerBinding;
-import org.apache.pekko.http.javadsl.ServerBuilder;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
@@ -43,54 +43,55 @@ public final class HttpServer implements AutoCloseable {
     private static final Duration LAST_WRITES = Duration.ofMillis(250);
 
     private final Endpoint endpoint;
-    private final Connections connections;
-    private final ServerBinding binding;
+    private final Connections connections = new Connections();
+    private final Listener listener;
+
+    /** The responses that the application's own routes still owe. */
+    private final Set<CompletableFuture<HttpResponse>> unanswered = ConcurrentHashMap.newKeySet();
+
     private final URI uri;
     private final Cancellable shutdownTask;
     private @Nullable CompletionStage<Done> stopped;
 
-    private HttpServer(Definition api, Endpoint endpoint, Connections connections, ServerBinding binding) {
-        this.connections = connections;
-        this.endpoint = endpoint;
-        this.binding = binding;
+    private HttpServer(Definition api, @Nullable Route others) {
+        endpoint = new Endpoint(api, false);
+        listener = listen(api, others == null ? null : others.handler(api.system()));
         String host = api.settings().host();
         uri = URI.create((api.settings().tls().isPresent() ? "https://" : "http://")
                 + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":"
-                + binding.localAddress().getPort());
+                + listener.port());
         shutdownTask = CoordinatedShutdown.get(api.system())
                 .addCancellableTask(CoordinatedShutdown.PhaseServiceRequestsDone(), "murmuration-http", this::drain);
     }
 
-    static HttpServer start(Definition api, @Nullable Route others) {
+    private Listener listen(Definition api, @Nullable Function<HttpRequest, CompletionStage<HttpResponse>> others) {
         HttpSettings settings = api.settings();
-        Endpoint endpoint = new Endpoint(api, false);
-        ServerBuilder builder = Http.get(api.system())
-                .newServerAt(settings.host(), settings.port())
-                .withSettings(pekkoSettings(api, others != null));
-        if (settings.tls().isPresent()) {
-            builder = builder.enableHttps(
-                    ConnectionContext.httpsServer(new ServerTls(settings.tls().get())::newEngine));
-        }
-        Function<HttpRequest, CompletionStage<HttpResponse>> rest =
-                others == null ? null : others.handler(api.system());
-        Connections connections = new Connections();
-        ServerBinding binding;
+        Flow<HttpRequest, HttpResponse, NotUsed> handler = Flow.fromGraph(connections)
+                .mapAsync(1, request -> {
+                    String path = request.getUri().getPathString();
+                    return others == null || endpoint.serves(path)
+                            ? endpoint.handle(request, path)
+                            : tracked(others.apply(request));
+                });
         try {
-            binding = builder.bindFlow(Flow.fromGraph(connections).mapAsync(1, request -> {
-                        String path = request.getUri().getPathString();
-                        return rest == null || endpoint.serves(path)
-                                ? endpoint.handle(request, path)
-                                : rest.apply(request);
-                    }))
-                    .toCompletableFuture()
-                    .join();
+            return new Listener(api, pekkoSettings(api, others != null), handler);
         } catch (CompletionException failed) {
             throw new IllegalStateException(
                     "The HTTP API cannot listen on " + settings.host() + ":" + settings.port()
                             + ". Choose a free port, and an address of this machine (murmuration.http.port and host).",
                     failed.getCause());
         }
-        HttpServer server = new HttpServer(api, endpoint, connections, binding);
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
+    private CompletionStage<HttpResponse> tracked(CompletionStage<HttpResponse> response) {
+        CompletableFuture<HttpResponse> owed = response.toCompletableFuture().copy();
+        unanswered.add(owed);
+        return owed.whenComplete((sent, failure) -> unanswered.remove(owed));
+    }
+
+    static HttpServer start(Definition api, @Nullable Route others) {
+        HttpServer server = new HttpServer(api, others);
         announce(api, server.uri);
         if (others != null && api.access().restricts()) {
             LOG.warn(
@@ -122,7 +123,10 @@ public final class HttpServer implements AutoCloseable {
         }
         own.put("backlog", Math.max(1024, config.getInt(PEKKO + "backlog")));
         // A body, a command, a wait and a query, in one request.
-        own.put("idle-timeout", (2 * settings.askTimeout().toSeconds() + settings.waitSecondsMax() + 30) + " s");
+        String longestRequest = (2 * settings.askTimeout().toSeconds() + settings.waitSecondsMax() + 30) + " s";
+        own.put("idle-timeout", longestRequest);
+        // With Connection: close, this one starts at the end of the request's body.
+        own.put("linger-timeout", longestRequest);
         own.put("parsing.max-uri-length", 8192);
         // The health checks of load balancers use HTTP/1.0, which needs no Host header.
         if (config.getString(PEKKO + "default-host-header").isEmpty()) {
@@ -131,12 +135,10 @@ public final class HttpServer implements AutoCloseable {
         // These would log a caller's headers, tokens included.
         own.put("parsing.illegal-header-warnings", false);
         own.put("parsing.error-logging-verbosity", "simple");
-        // Pekko's 503 would claim that the request had no effect.
-        own.put("termination-deadline-exceeded-response.status", 504);
         if (!hasOtherRoutes) {
             own.put("request-timeout", "infinite");
         }
-        return ServerSettings.create(
+        return ServerSettings.apply(
                 ConfigFactory.parseMap(own).atPath("pekko.http.server").withFallback(config));
     }
 
@@ -158,7 +160,7 @@ public final class HttpServer implements AutoCloseable {
 
     /** {@return the port, which the operating system has chosen if the setting is 0} */
     public int port() {
-        return binding.localAddress().getPort();
+        return listener.port();
     }
 
     /** {@return the scheme, the configured host and the port, such as {@code http://127.0.0.1:8080}} */
@@ -180,19 +182,26 @@ public final class HttpServer implements AutoCloseable {
     private synchronized CompletionStage<Done> drain() {
         if (stopped == null) {
             long limitMillis = endpoint.grace().plus(LAST_WRITES).toMillis();
-            CompletableFuture<?> unbound = binding.unbind().toCompletableFuture();
+            CompletableFuture<?> unbound = listener.unbind();
             // Pekko fails or never answers if the ActorSystem has terminated, which has closed the connections.
             stopped = CompletableFuture.allOf(unbound, endpoint.drain(), connections.close())
                     .orTimeout(limitMillis, TimeUnit.MILLISECONDS)
                     .handle((closed, late) -> {
                         if (late != null) {
-                            var unused = binding.terminate(Duration.ZERO);
+                            abort();
                         }
                         return Done.getInstance();
                     })
                     .minimalCompletionStage();
         }
         return stopped;
+    }
+
+    /** Answers with 504, because a 503 would claim that the request had no effect. */
+    private void abort() {
+        unanswered.forEach(owed -> owed.complete(HttpResponse.create().withStatus(StatusCodes.GATEWAY_TIMEOUT)));
+        CompletableFuture.delayedExecutor(LAST_WRITES.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(listener::abort);
     }
 
     /** Calls {@link #stop}, and waits for it. */

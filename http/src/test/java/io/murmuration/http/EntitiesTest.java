@@ -4,6 +4,7 @@ import static io.murmuration.http.Wire.get;
 import static io.murmuration.http.Wire.post;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.Group;
@@ -11,10 +12,14 @@ import io.murmuration.GroupClient;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
+import io.murmuration.machine.Index;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.RowPage;
+import io.murmuration.machine.RowRange;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.Table;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.io.IOException;
@@ -42,6 +47,22 @@ class EntitiesTest {
 
     record Shelves(String prefix, Optional<String> next) implements Query<Page<Shelf>> {}
 
+    record Fill(String shelf, int limit) implements Change, Command<Void> {}
+
+    record First(Optional<String> prefix, int limit) implements Query<Page<Shelf>> {}
+
+    record BoxesOf(String shelf, Optional<String> prefix, int limit) implements Query<RowPage<Integer>> {}
+
+    record Boxes(boolean down, int limit, Optional<String> next) implements Query<RowPage<Integer>> {
+        RowRange<Integer> range() {
+            return (down ? SIZE.all().descending() : SIZE.all())
+                    .limitedTo(limit)
+                    .continuingAt(next);
+        }
+    }
+
+    private static final Table<Integer> BOXES = Table.of("boxes", Integer.class);
+    private static final Index<Integer, Integer> SIZE = BOXES.index("size", size -> size);
     private static final StateMachine<Entities<Shelf>> MACHINE = Entities.startingFrom(
                     new Shelf(0, Optional.empty()), Change.class, Change::shelf)
             .fold(Stock.class, (shelf, stock) -> new Shelf(shelf.items() + stock.items(), stock.label()))
@@ -51,6 +72,25 @@ class EntitiesTest {
                     Shelves.class,
                     query -> KeyRange.withPrefix(query.prefix()).limitedTo(2).continuingAt(query.next()),
                     (page, query) -> page)
+            .table(BOXES)
+            .index(SIZE)
+            .onRows(Fill.class, (shelf, rows, fill, meta) -> {
+                rows.put(
+                        BOXES,
+                        "box",
+                        rows.page(BOXES.all().limitedTo(fill.limit())).entries().size());
+                return Applied.of(shelf);
+            })
+            .paging(
+                    First.class,
+                    query -> KeyRange.withPrefix(query.prefix().orElse(null)).limitedTo(query.limit()),
+                    (page, query) -> page)
+            .answeringRows(
+                    BoxesOf.class,
+                    BoxesOf::shelf,
+                    (shelf, rows, query) -> rows.page(
+                            BOXES.withPrefix(query.prefix().orElse(null)).limitedTo(query.limit())))
+            .pagingRows(Boxes.class, Boxes::range, (page, query) -> page)
             .build();
     private static final GroupClient GROUP = TestNode.NODE.start(Group.of("shelves", MACHINE));
     private static final GroupClient SHARDS = TestNode.NODE.start(ShardedGroup.of(
@@ -73,6 +113,10 @@ class EntitiesTest {
                 .command(Remove.class)
                 .query(ShelfOf.class)
                 .query(Shelves.class)
+                .command(Fill.class)
+                .query(First.class)
+                .query(BoxesOf.class)
+                .query(Boxes.class)
                 .bind();
     }
 
@@ -128,6 +172,48 @@ class EntitiesTest {
 
         assertThat(read).isEqualTo(keys);
         assertThat(page.get("entries")).hasSize(1);
+    }
+
+    @Test
+    void anInvalidRangeIsTheCallersMistake() throws IOException {
+        for (String path : List.of(
+                "/first?prefix=a&limit=0",
+                "/first?prefix=a&limit=-1&wait=1",
+                "/first/events?prefix=a&limit=0",
+                "/first?prefix=a&limit=2147483648",
+                "/first?limit=1",
+                "/boxes-of?shelf=a&limit=1",
+                "/boxes-of?shelf=a&prefix=b&limit=0",
+                "/boxes?down=0&limit=0",
+                "/boxes?down=0&limit=1&next=x",
+                "/boxes?down=0&limit=1&next=ff")) {
+            assertThat(get(server.port(), path).summary()).as(path).isEqualTo("400 invalid not-applied");
+        }
+        assertThat(get(server.port(), "/first?prefix=a&limit=2147483647").status())
+                .isEqualTo(200);
+        assertThat(fill("unfilled", 0).summary()).isEqualTo("400 invalid rejected");
+        assertThatThrownBy(spy.client().query(new First(Optional.of(""), 0)).toCompletableFuture()::join)
+                .hasMessageEndingWith("it must be at least 1.");
+    }
+
+    private Wire.Reply fill(String shelf, int limit) throws IOException {
+        return post(server.port(), "/fill", "{\"shelf\":\"" + shelf + "\",\"limit\":" + limit + "}");
+    }
+
+    @Test
+    void aPositionOfRowsContinuesOnlyItsOwnList() throws IOException {
+        for (String shelf : List.of("box/a", "box/b", "box/c")) {
+            fill(shelf, 1);
+        }
+        String next =
+                get(server.port(), "/boxes?down=1&limit=1").json().get("next").asText();
+
+        assertThat(get(server.port(), "/boxes?down=1&limit=5&next=" + next)
+                        .json()
+                        .findValuesAsText("entity"))
+                .containsExactly("box/b", "box/a");
+        assertThat(get(server.port(), "/boxes?down=0&limit=5&next=" + next).body())
+                .contains("400", "does not belong to this list");
     }
 
     @Test

@@ -45,6 +45,11 @@ final class ServerTlsTest {
                 spy.awaitWaiters(1);
             }
             spy.awaitWaiters(0);
+            try (Wire leaving = connect(server)) {
+                leaving.sendLast("1.1", "POST", "/reached", "{\"name\":\"tls\",\"goal\":1}");
+                spy.awaitWaiters(1);
+            }
+            spy.awaitWaiters(0);
 
             for (String[] kind : new String[][] {{"RSA", "SHA256withRSA"}, {"Ed25519", "Ed25519"}}) {
                 issue(kind[0], kind[1]);

@@ -13,16 +13,20 @@ import io.murmuration.http.Counters.Clear;
 import io.murmuration.http.Counters.Reached;
 import io.murmuration.http.Counters.ValueOf;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
+import org.apache.pekko.http.javadsl.server.Directives;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long polls, blocking commands and event streams, and what ends them. */
 final class WaitingTest {
@@ -278,6 +282,98 @@ final class WaitingTest {
             TestNode.add("kept", 1);
         }
         assertThat(TestNode.valueOf("kept")).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.0", "1.1"})
+    void theLastRequestOfAConnectionWaitsForItsAnswer(String version) throws IOException {
+        String name = "last" + version;
+        try (HttpServer server = blocking(spy, "");
+                Wire then = new Wire(server.port());
+                Wire until = new Wire(server.port());
+                Wire when = new Wire(server.port());
+                Wire events = new Wire(server.port())) {
+            then.sendLast(version, "POST", "/add", add(name, 0));
+            until.sendLast(version, "POST", "/reached", "{\"name\":\"" + name + "\",\"goal\":2}");
+            when.sendLast(version, "POST", "/clear", "{\"name\":\"job-" + name + "\"}");
+            events.send(
+                            "GET",
+                            "/value-of/events?name=" + name,
+                            "0\r\n\r\n",
+                            "Connection: close",
+                            "Transfer-Encoding: chunked")
+                    .receive();
+            events.event();
+            spy.awaitWaiters(4);
+
+            TestNode.add(name, 2);
+            TestNode.add("job-" + name, 1);
+
+            assertThat(then.receive().summary()).isEqualTo("200 \"2\"");
+            assertThat(until.receive().summary()).isEqualTo("200 \"2\"");
+            assertThat(when.receive().summary()).isEqualTo("204");
+            assertThat(events.event()).endsWith("data: \"2\"\n\n");
+            assertThatIOException().isThrownBy(then::receive).withMessageContaining("has closed");
+        }
+    }
+
+    @Test
+    void aCallerThatLeavesAfterItsLastRequestTakesNothing() throws IOException {
+        try (HttpServer server = blocking(spy, "")) {
+            try (Wire leaving = new Wire(server.port())) {
+                leaving.sendLast("1.1", "POST", "/clear", "{\"name\":\"left\"}");
+                spy.awaitWaiters(1);
+            }
+            spy.awaitWaiters(0);
+
+            TestNode.add("left", 1);
+        }
+        assertThat(TestNode.valueOf("left")).isOne();
+    }
+
+    @Test
+    void aCallerThatClosesItsHalfGetsTheCurrentAnswerOrTheCause() throws IOException {
+        try (HttpServer server = blocking(spy, "");
+                Wire then = new Wire(server.port());
+                Wire poll = new Wire(server.port());
+                Wire when = new Wire(server.port());
+                Wire events = new Wire(server.port())) {
+            then.sendLast("1.0", "POST", "/add", add("half", 1));
+            assertThat(then.halfClose().receive().summary()).isEqualTo("200 null");
+
+            String path = "/value-of?name=half&wait=30";
+            poll.send(
+                    "GET",
+                    path,
+                    "",
+                    "If-None-Match: " + get(server.port(), path).headers().get("ETag"));
+            assertThat(poll.halfClose().receive().summary()).isEqualTo("304");
+
+            when.send("POST", "/clear", "{\"name\":\"no-job\"}");
+            assertThat(when.halfClose().receive().body()).contains("not-applied", "closed its half");
+
+            events.send("GET", "/value-of/events?name=half", "").receive();
+            events.event();
+            assertThat(events.halfClose().event()).contains("event: problem", "closed its half");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void anOwnRouteSeesItsCallerAndGets504IfItOutlastsTheShutdown() throws IOException {
+        CompletableFuture<RemoteAddress> caller = new CompletableFuture<>();
+        HttpServer server = TestNode.api("").bind(Directives.extractClientIP(address -> {
+            caller.complete(address);
+            return Directives.completeWithFuture(new CompletableFuture<>());
+        }));
+        try (Wire own = new Wire(server.port())) {
+            own.send("GET", "/own", "");
+            assertThat(caller.join().getAddress()).contains(InetAddress.getLoopbackAddress());
+
+            server.close();
+
+            assertThat(own.receive().status()).isEqualTo(504);
+        }
     }
 
     @RepeatedTest(5)

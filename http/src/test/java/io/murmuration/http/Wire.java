@@ -2,6 +2,7 @@ package io.murmuration.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,6 +16,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** One HTTP connection on loopback. Unlike the JDK's client, it sends any header and can be closed at any time. */
 final class Wire implements AutoCloseable {
@@ -88,6 +90,22 @@ final class Wire implements AutoCloseable {
         request.writeBytes((head + "\r\n").getBytes(ISO_8859_1));
         request.writeBytes(body);
         socket.getOutputStream().write(request.toByteArray());
+        return this;
+    }
+
+    /** Sends the connection's last request. The body follows only when the server has read the headers. */
+    Wire sendLast(String version, String method, String path, String body) throws IOException {
+        String head = method + " " + path + " HTTP/" + version + "\r\nHost: localhost\r\nExpect: 100-continue\r\n"
+                + (version.equals("1.0") ? "" : "Connection: close\r\n") + "Idempotency-Key: " + UUID.randomUUID()
+                + "\r\nContent-Type: application/json\r\nContent-Length: " + body.length() + "\r\n\r\n";
+        socket.getOutputStream().write(head.getBytes(ISO_8859_1));
+        assertThat(receive().status()).isEqualTo(100);
+        socket.getOutputStream().write(body.getBytes(ISO_8859_1));
+        return this;
+    }
+
+    Wire halfClose() throws IOException {
+        socket.shutdownOutput();
         return this;
     }
 
