@@ -4,28 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("extended")
+@Tag("parallel")
 final class SharedClassesIT {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ARCHIVE = "-XX:SharedArchiveFile=";
     /** How the JVM names a CDS archive as the source of a class. */
     private static final String SHARED = "source: shared objects file";
 
-    private final SharedClasses classes = new SharedClasses(100);
+    private SharedClasses classes = new SharedClasses(100, null);
 
     @TempDir
     private Path folder;
 
-    @BeforeEach
-    void makeTheArchiveAfterThreeChildren() {
+    private void makeTheArchiveAfterThreeChildren() {
         for (int i = 1; i <= 3; i++) {
             classes.make();
             assertThat(loaded(run(), JarMain.OF_A_JAR)).doesNotContain(SHARED);
@@ -35,6 +35,7 @@ final class SharedClassesIT {
 
     @Test
     void laterChildLoadsJarClassesFromTheCdsArchiveAndOthersFromTheirDirectory() {
+        makeTheArchiveAfterThreeChildren();
         String printed = run();
 
         assertThat(loaded(printed, JarMain.OF_A_JAR)).contains(SHARED);
@@ -42,13 +43,14 @@ final class SharedClassesIT {
     }
 
     @Test
-    void cdsArchiveIsRebuiltOnlyWhenManyClassesAreMissing() {
-        Path first = archive();
+    void cdsArchiveIsRebuiltOnlyWhenManyClassesAreMissing() throws Exception {
+        makeTheArchiveAfterThreeChildren();
+        FileTime first = Files.getLastModifiedTime(archive());
         for (int i = 1; i <= 3; i++) {
             run();
         }
         classes.make();
-        assertThat(archive()).isEqualTo(first);
+        assertThat(Files.getLastModifiedTime(archive())).isEqualTo(first);
 
         for (int i = 1; i <= 3; i++) {
             assertThat(loaded(run("json"), JarMain.MAPPER)).doesNotContain(SHARED);
@@ -62,13 +64,27 @@ final class SharedClassesIT {
 
     @Test
     void childStartsEvenWithACorruptCdsArchive() throws Exception {
-        Files.delete(archive());
-        Files.writeString(archive(), "no archive");
+        makeTheArchiveAfterThreeChildren();
+        Path archive = archive();
+        Files.delete(archive);
+        Files.writeString(archive, "no archive");
 
         String printed = run();
 
         assertThat(loaded(printed, JarMain.OF_A_JAR)).doesNotContain(SHARED);
         assertThat(printed).doesNotContain("[cds");
+    }
+
+    @Test
+    void firstChildOfAnotherJvmUsesTheSharedCdsArchiveUntilAJarChanges() throws Exception {
+        classes = new SharedClasses(100, folder.toString());
+        makeTheArchiveAfterThreeChildren();
+
+        classes = new SharedClasses(100, folder.toString());
+        assertThat(loaded(run(), JarMain.OF_A_JAR)).contains(SHARED);
+
+        Files.setLastModifiedTime(archive().resolveSibling("0.jar"), FileTime.fromMillis(0));
+        assertThat(new SharedClasses(100, folder.toString()).options()).noneMatch(option -> option.startsWith(ARCHIVE));
     }
 
     private Path archive() {
