@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 
-/** The releases, compiled from the repository's history and cached in the build directory. */
+/** The releases, compiled from the repository's history and cached in {@code ~/.cache/murmuration}. */
 enum Release {
     V0_1_0,
     V0_2_0,
@@ -168,7 +168,9 @@ enum Release {
     }
 
     private Path cache() {
-        return Path.of("target", "releases", commit()).toAbsolutePath();
+        String home = System.getenv("XDG_CACHE_HOME");
+        Path root = home == null || home.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(home);
+        return root.resolve("murmuration/releases").resolve(commit()).toAbsolutePath();
     }
 
     /** Runs javac in a JVM of its own, because it finishes before the optimizing compiler would pay off. */
