@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,9 +39,16 @@ final class PagesTest {
             .map(file -> Page.read(Sources.TREE, file))
             .toList();
 
-    private static final Set<String> DECLARED = Stream.of(Sources.MAIN, Sources.TEST)
-            .flatMap(sources -> sources.declarations().stream())
-            .collect(Collectors.toSet());
+    private static final Set<String> DECLARED = new HashSet<>();
+    private static final List<String> TEXTS = new ArrayList<>();
+
+    @BeforeAll
+    static void parseTheSources() {
+        DECLARED.addAll(Sources.parseTests().declarations());
+        JavaSources main = Sources.parseMain();
+        DECLARED.addAll(main.declarations());
+        TEXTS.addAll(main.texts(VALUE));
+    }
 
     @Test
     void findsThePagesThatItJudges() {
@@ -159,7 +166,7 @@ final class PagesTest {
 
     @Test
     void quotesOnlyWhatTheCodeSays() {
-        List<String> said = Sources.MAIN.texts(VALUE).stream()
+        List<String> said = TEXTS.stream()
                 .map(text -> PLACE_OF_A_VALUE.matcher(text).replaceAll(VALUE))
                 .toList();
         List<String> wrong = new ArrayList<>();
@@ -188,9 +195,19 @@ final class PagesTest {
     private static boolean isSaid(String quotation, List<String> said) {
         List<String> parts = List.of(quotation.split(VALUE));
         boolean telling = parts.stream().anyMatch(part -> part.length() >= QUOTATION_LETTERS_MIN);
-        Pattern pattern =
-                Pattern.compile(parts.stream().map(Pattern::quote).collect(Collectors.joining(".*")), Pattern.DOTALL);
-        return telling && said.stream().anyMatch(text -> pattern.matcher(text).find());
+        return telling && said.stream().anyMatch(text -> containsInOrder(text, parts));
+    }
+
+    private static boolean containsInOrder(String text, List<String> parts) {
+        int from = 0;
+        for (String part : parts) {
+            int at = text.indexOf(part, from);
+            if (at < 0) {
+                return false;
+            }
+            from = at + part.length();
+        }
+        return true;
     }
 
     private static List<Page> strict() {

@@ -11,8 +11,10 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Checks in all modules that methods and lines are short, the API is documented and the docs have no broken links. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TidyTest {
 
     private static final int METHOD_LINES_MAX = 69;
@@ -47,19 +49,19 @@ final class TidyTest {
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME)\\b");
 
     private static final SourceTree TREE = Sources.TREE;
-    private static final JavaSources MAIN_SOURCES = Sources.MAIN;
-    private static final JavaSources TEST_SOURCES = Sources.TEST;
+    private final JavaSources mainSources = Sources.parseMain();
+    private final JavaSources testSources = Sources.parseTests();
 
     @Test
     void findsTheSourcesItJudges() {
         assertThat(TREE.java(TEST))
                 .contains(TREE.root().resolve("framework/src/test/java/io/murmuration/TidyTest.java"));
-        assertThat(TEST_SOURCES.methodCount()).isPositive();
+        assertThat(testSources.methodCount()).isPositive();
     }
 
     @Test
     void keepsMethodsBelowSeventyLines() {
-        assertThat(MAIN_SOURCES.methodsLongerThan(METHOD_LINES_MAX)).isEmpty();
+        assertThat(mainSources.methodsLongerThan(METHOD_LINES_MAX)).isEmpty();
     }
 
     @Test
@@ -95,14 +97,14 @@ final class TidyTest {
 
     @Test
     void documentsThePublicApi() {
-        assertThat(MAIN_SOURCES.undocumented(name -> LIBRARIES.stream().anyMatch(name::startsWith)
+        assertThat(mainSources.undocumented(name -> LIBRARIES.stream().anyMatch(name::startsWith)
                         && !INTERNAL.matcher(name).find()))
                 .isEmpty();
     }
 
     @Test
     void noTestSleeps() {
-        assertThat(TEST_SOURCES.sleeps()).isEmpty();
+        assertThat(testSources.sleeps()).isEmpty();
     }
 
     @Test

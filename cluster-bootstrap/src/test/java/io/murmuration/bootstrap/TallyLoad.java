@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 
 /**
  * Keeps a fixed number of additions in flight on one node, under its own origin, and records the replies. Each count of
@@ -20,12 +21,15 @@ final class TallyLoad {
     private static final int OPEN = 16;
     private static final long SLOWED_MILLIS = 50;
 
+    /** On two cores, the default executor starts a thread for each task. */
+    private static final Executor CALLBACKS = Executors.newCachedThreadPool();
+
     private final JvmNode node;
     private final String origin;
     private final BitSet counts = new BitSet();
     private final List<String> oddities = new ArrayList<>();
     private final List<CompletableFuture<?>> loops = new ArrayList<>();
-    private final Executor delayed = CompletableFuture.delayedExecutor(SLOWED_MILLIS, MILLISECONDS);
+    private final Executor delayed = CompletableFuture.delayedExecutor(SLOWED_MILLIS, MILLISECONDS, CALLBACKS);
     private volatile boolean stopped;
     private volatile boolean slowed;
     private int acknowledged;
@@ -53,19 +57,22 @@ final class TallyLoad {
             ended.complete(null);
             return;
         }
-        var unused = node.ask("add " + origin).whenCompleteAsync((answer, gone) -> {
-            if (gone != null) {
-                gone();
-                ended.complete(null);
-            } else {
-                answered(answer);
-                if (slowed) {
-                    delayed.execute(() -> next(ended));
-                } else {
-                    next(ended);
-                }
-            }
-        });
+        var unused = node.ask("add " + origin)
+                .whenCompleteAsync(
+                        (answer, gone) -> {
+                            if (gone != null) {
+                                gone();
+                                ended.complete(null);
+                            } else {
+                                answered(answer);
+                                if (slowed) {
+                                    delayed.execute(() -> next(ended));
+                                } else {
+                                    next(ended);
+                                }
+                            }
+                        },
+                        CALLBACKS);
     }
 
     /** Slows the load, because at full speed it would starve a starting JVM of CPU. */

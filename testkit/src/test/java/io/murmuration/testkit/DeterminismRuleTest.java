@@ -164,7 +164,9 @@ final class DeterminismRuleTest {
 
     @Test
     void judgesAllClassesOfAPackage() {
-        JavaClasses classes = new ClassFileImporter().importPackages("io.murmuration.testkit");
+        JavaClasses classes = new ClassFileImporter()
+                .withImportOption(location -> location.contains("DeterminismRuleTest$"))
+                .importPackages("io.murmuration.testkit");
 
         assertThat(DeterminismRule.forClassesIn("io.murmuration.testkit")
                         .evaluate(classes)
