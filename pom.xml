@@ -150,20 +150,22 @@
     <nullaway.checks.17>-Xep:NullAway:${nullaway.severity} -XepOpt:NullAway:AnnotatedPackages=io.murmuration</nullaway.checks.17>
     <nullaway.checks>${nullaway.checks.17}</nullaway.checks>
     <!-- Small heaps and one collector thread: several JVMs share the machine in an *IT. -->
-    <test.jvm.args.17>-Xmx512m -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djava.net.preferIPv4Stack=true</test.jvm.args.17>
+    <test.jvm.args.17>-Xmx512m ${test.jvm.pages} -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djava.net.preferIPv4Stack=true</test.jvm.args.17>
+    <test.jvm.pages/>
     <test.jvm.args>${test.jvm.args.17}</test.jvm.args>
     <!-- C1 only: in a JVM that runs for a minute or two, C2 takes more processor time than it saves. -->
     <test.jit.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit.c1>
     <test.jit>${test.jit.c1}</test.jit>
-    <!-- How many JVMs run a module's *Test classes, most of which use one thread. -->
-    <test.unit.forks>2</test.unit.forks>
+    <!-- How many JVMs run a module's *Test classes. The modules that all others wait for use more than one. -->
+    <test.unit.forks>1</test.unit.forks>
     <test.unit.seconds>900</test.unit.seconds>
-    <!-- How many JVMs run the *IT classes with the tag "parallel". -->
-    <test.parallel.forks>2</test.parallel.forks>
+    <test.it.forks>1</test.it.forks>
+    <!-- Separates the temporary files of the Maven processes that .ci/run starts side by side. -->
+    <test.lane>default</test.lane>
     <surefire.reports>${project.build.directory}/surefire-reports</surefire.reports>
     <failsafe.reports>${project.build.directory}/failsafe-reports</failsafe.reports>
     <!-- One for each build: a module that runs no *IT would otherwise fail with the result of an earlier build. -->
-    <failsafe.summary>${project.build.directory}/failsafe-reports/summary-${session.startTime.time}</failsafe.summary>
+    <failsafe.summary>${project.build.directory}/failsafe-reports/summary-${test.lane}-${session.startTime.time}.xml</failsafe.summary>
     <!-- JUnit tags. The profiles "extended" and "slow" each run the tests with their tag, and only those. -->
     <test.tags>!extended &amp; !slow</test.tags>
     <!-- Profiles set these to build Javadoc, and to deploy the artifacts for the tests of external projects. -->
@@ -526,6 +528,10 @@
             <argLine>${test.jvm.args} ${test.jit}</argLine>
             <reportsDirectory>${surefire.reports}</reportsDirectory>
             <forkCount>${test.unit.forks}</forkCount>
+            <tempDir>surefire-${test.lane}</tempDir>
+            <systemPropertyVariables>
+              <test.cds.directory>${project.build.directory}/cds</test.cds.directory>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.tags}</groups>
             <!-- A backstop for a test that ignores its own timeout. -->
@@ -544,6 +550,12 @@
             <!-- Each mutant is loaded and compiled separately, which fills C1's default 48 MB code cache. -->
             <argLine>${test.jvm.args} ${test.jit.c1}</argLine>
             <reportsDirectory>${failsafe.reports}</reportsDirectory>
+            <summaryFile>${failsafe.summary}</summaryFile>
+            <forkCount>${test.it.forks}</forkCount>
+            <tempDir>surefire-${test.lane}</tempDir>
+            <systemPropertyVariables>
+              <test.cds.directory>${project.build.directory}/cds</test.cds.directory>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <!-- Use the classes instead of the jar, so that an *IT also runs without packaging. -->
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -572,6 +584,10 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${maven-jar-plugin.version}</version>
+          <configuration>
+            <!-- .ci/run calls jar:jar on every module, also on those that are only a POM. -->
+            <skipIfEmpty>true</skipIfEmpty>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -583,6 +599,7 @@
             <!-- The internal packages. -->
             <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.codec:io.murmuration.codec.*:io.murmuration.core.*:io.murmuration.machine.internal:io.murmuration.pekko:io.murmuration.security:io.murmuration.persistence.*:io.murmuration.tool.*:io.murmuration.spring.settings:io.murmuration.sharding.*:io.murmuration.testkit.sim.*</excludePackageNames>
             <quiet>true</quiet>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC</additionalJOption>
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks>
             <detectJavaApiLink>false</detectJavaApiLink>
@@ -689,23 +706,6 @@
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
-            <configuration>
-              <excludedGroups>parallel</excludedGroups>
-              <summaryFile>${failsafe.summary}.xml</summaryFile>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Tests with this tag mostly wait and assert no timing, so several JVMs run them after the others. -->
-            <id>parallel</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <groups>(${test.tags}) &amp; parallel</groups>
-              <forkCount>${test.parallel.forks}</forkCount>
-              <summaryFile>${failsafe.summary}-parallel.xml</summaryFile>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -928,8 +928,6 @@
       <id>extended</id>
       <properties>
         <test.tags>extended &amp; !slow</test.tags>
-        <!-- Many of these tests wait for timeouts. -->
-        <test.unit.forks>3</test.unit.forks>
         <javadoc.phase>package</javadoc.phase>
         <staging.phase>pre-integration-test</staging.phase>
       </properties>
@@ -951,6 +949,18 @@
       <modules>
         <module>benchmarks/peers</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- Page faults are expensive in virtual machines. Only Linux has this option. -->
+      <id>linux</id>
+      <activation>
+        <os>
+          <name>linux</name>
+        </os>
+      </activation>
+      <properties>
+        <test.jvm.pages>-XX:+UseTransparentHugePages</test.jvm.pages>
+      </properties>
     </profile>
     <profile>
       <!-- this-escape (new in JDK 21) warns about public classes whose constructor leaks this, as actors do. -->

@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # Sourced by .ci/run: finds the programs that the tests need, and installs those that are missing (Debian and Ubuntu).
 
+# Outside the checkout, so that "mvn clean" and a new clone keep them.
+tools=${XDG_CACHE_HOME:-$HOME/.cache}/murmuration/tools
+
 as_root=()
 [[ $EUID -eq 0 ]] || as_root=(sudo -n)
 
@@ -15,7 +18,7 @@ jdk_version() {
 # Prints the directory of a JDK whose major version is in the given range, or nothing if there is none.
 find_jdk() {
     local directory version
-    for directory in "${JAVA_HOME:-}" "${JAVA_HOME_25_X64:-}" /usr/lib/jvm/*; do
+    for directory in "${JAVA_HOME:-}" /usr/lib/jvm/*; do
         [[ -n "$directory" ]] || continue
         version=$(jdk_version "$directory")
         if ((version >= $1 && version <= $2)); then
@@ -76,14 +79,14 @@ install_build_tools() {
 
 # What the tests with the tags "extended" and "slow" need.
 install_test_tools() {
-    local prometheus=$PWD/target/prometheus
+    local prometheus=$tools/prometheus
     PATH=$PATH:$prometheus/usr/bin
     has dnsmasq || [[ -x /usr/sbin/dnsmasq ]] || install_packages dnsmasq-base
     # Since Debian 13, promtool is a package of its own.
     has prometheus promtool || unpack "$prometheus" 'prometheus|promtool' ./usr/bin
     has chromium chromedriver || install_packages chromium chromium-driver fonts-dejavu-core
-    has nginx || [[ -x "$PWD/target/nginx/usr/sbin/nginx" ]] || unpack "$PWD/target/nginx" nginx ./usr/sbin
-    PATH=$PATH:$PWD/target/nginx/usr/sbin
+    has nginx || [[ -x "$tools/nginx/usr/sbin/nginx" ]] || unpack "$tools/nginx" nginx ./usr/sbin
+    PATH=$PATH:$tools/nginx/usr/sbin
     install_python
     # The compatibility tests compile the releases from the history.
     [[ "$(git rev-parse --is-shallow-repository)" == false ]] || git fetch --quiet --unshallow
@@ -91,7 +94,7 @@ install_test_tools() {
 
 # The generated Python client needs a newer pydantic than Debian has. Points PYTHON at an interpreter with it.
 install_python() {
-    local prefix=$PWD/target/python check='import dateutil, urllib3; from pydantic import ConfigDict
+    local prefix=$tools/python check='import dateutil, urllib3; from pydantic import ConfigDict
 assert "validate_by_name" in ConfigDict.__annotations__'
     for PYTHON in "${PYTHON:-python3}" "$prefix/bin/python"; do
         export PYTHON
@@ -102,8 +105,8 @@ assert "validate_by_name" in ConfigDict.__annotations__'
 
 # For the generated Go client, which needs Go 1.23 or newer.
 install_go() {
-    PATH=$PATH:$PWD/target/go/bin
-    has go || conda_install "$PWD/target/go" go-nocgo
+    PATH=$PATH:$tools/go/bin
+    has go || conda_install "$tools/go" go-nocgo
     [[ -d /usr/share/gocode/src/gopkg.in/validator.v2 ]] || install_packages golang-gopkg-validator.v2-dev
     export GOPATH=${GOPATH:+$GOPATH:}/usr/share/gocode
 }
@@ -119,7 +122,7 @@ install_node() {
 
 # Debian has no packages of the Kubernetes servers. Only these programs go on the PATH, not their libraries' tools.
 install_kubernetes() {
-    local prefix=$PWD/target/kubernetes programs=(etcd kube-apiserver kube-controller-manager kubectl) program
+    local prefix=$tools/kubernetes programs=(etcd kube-apiserver kube-controller-manager kubectl) program
     has openssl || install_packages openssl
     PATH=$prefix/path:$PATH
     ! has "${programs[@]}" || return 0
@@ -128,4 +131,12 @@ install_kubernetes() {
     for program in "${programs[@]}"; do
         ln -s "../bin/$program" "$prefix/path/"
     done
+}
+
+# Points jdk25 at a JDK 25 or newer.
+install_jdk25() {
+    jdk25=$(find_jdk 25 99)
+    [[ -z $jdk25 ]] || return 0
+    jdk25=$tools/jdk25/lib/jvm
+    [[ -x $jdk25/bin/javac ]] || conda_install "$tools/jdk25" openjdk=25
 }

@@ -15,8 +15,8 @@
   <name>Murmuration: a node as a process</name>
 
   <properties>
-    <!-- These tests run their nodes in one JVM, and use about half a core each. -->
-    <test.parallel.forks>3</test.parallel.forks>
+    <!-- Most of these tests wait for a node. -->
+    <test.unit.forks>3</test.unit.forks>
   </properties>
 
   <dependencies>

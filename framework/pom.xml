@@ -14,6 +14,10 @@
   <artifactId>murmuration-framework</artifactId>
   <name>Murmuration: framework</name>
 
+  <properties>
+    <test.unit.forks>2</test.unit.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.murmuration</groupId>

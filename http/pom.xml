@@ -14,11 +14,6 @@
   <artifactId>murmuration-http</artifactId>
   <name>Murmuration: a generated HTTP API</name>
 
-  <properties>
-    <!-- The tests share one node, whose start takes longer than they do. -->
-    <test.unit.forks>1</test.unit.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.murmuration</groupId>

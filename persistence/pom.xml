@@ -14,6 +14,10 @@
   <artifactId>murmuration-persistence</artifactId>
   <name>Murmuration: embedded journal and snapshot store</name>
 
+  <properties>
+    <test.unit.forks>2</test.unit.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.pekko</groupId>

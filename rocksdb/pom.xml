@@ -14,10 +14,6 @@
   <artifactId>murmuration-rocksdb</artifactId>
   <name>Murmuration: entities on disk</name>
 
-  <properties>
-    <test.unit.forks>1</test.unit.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.murmuration</groupId>

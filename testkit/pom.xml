@@ -14,6 +14,10 @@
   <artifactId>murmuration-testkit</artifactId>
   <name>Murmuration: testkit</name>
 
+  <properties>
+    <test.unit.forks>2</test.unit.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.murmuration</groupId>

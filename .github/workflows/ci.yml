@@ -16,12 +16,11 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # Each push runs the default stages of .ci/run, and "pekko", in parallel jobs. The nightly run is one job, because only
-  # a run of all stages can check that no test was left out.
+  # Each push runs the default stages of .ci/run, and "pekko", in parallel jobs. The nightly run adds a job for each part.
   run:
     name: ${{ matrix.arguments }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.arguments == '--all' && 300 || 45 }}
+    timeout-minutes: 75
     # Ubuntu ships Chromium only as a snap. The init process reaps the children of JVMs that the tests kill.
     container:
       image: debian:bookworm
@@ -31,8 +30,8 @@ jobs:
       matrix:
         arguments: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
-          && '["--all"]'
-          || '["lint", "quick", "jackson soak pekko", "extended --part 1/3", "extended --part 2/3", "extended --part 3/3"]') }}
+          && '["check lint", "quick jackson soak", "extended", "cluster", "operations", "storage", "releases", "examples"]'
+          || '["check lint", "quick jackson soak pekko", "extended"]') }}
     steps:
       - name: Install git, without which the checkout has no history
         run: |
@@ -44,20 +43,16 @@ jobs:
           # The compatibility tests compile the releases.
           fetch-depth: 0
           persist-credentials: false
-      - if: matrix.arguments == '--all'
-        uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: '25'
-      # .ci/run installs Python, Go and the Kubernetes servers with it.
-      - if: matrix.arguments == '--all' || startsWith(matrix.arguments, 'extended')
-        uses: mamba-org/setup-micromamba@v2
+      # .ci/run installs Python, Go, JDK 25 and the Kubernetes servers with it.
+      - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - uses: actions/cache@v4
         with:
-          path: ~/.m2/repository
+          path: |
+            ~/.m2/repository
+            ~/.cache/murmuration/releases
           key: maven-${{ strategy.job-index }}-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - name: Run
@@ -67,6 +62,7 @@ jobs:
         run: |
           # Java takes the home directory from the user database, and the cache takes it from HOME.
           mkdir -p "$HOME/.m2" && ln -sT "$HOME/.m2" "$(getent passwd root | cut -d: -f6)/.m2"
+          export XDG_CACHE_HOME=$HOME/.cache
           read -ra arguments <<<"$ARGUMENTS"
           .ci/run "${arguments[@]}"
       - if: failure()

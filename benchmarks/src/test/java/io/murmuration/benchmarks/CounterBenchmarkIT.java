@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the cluster benchmark runs and reports its results. Performance is not asserted. */
 @Tag("slow")
+@Tag("alone")
 final class CounterBenchmarkIT {
     @TempDir
     private Path folder;

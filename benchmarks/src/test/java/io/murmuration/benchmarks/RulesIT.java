@@ -19,6 +19,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Checks that each microbenchmark runs, without warm-up or a forked JVM. */
 @Tag("slow")
+@Tag("parallel")
 final class RulesIT {
     @Test
     void eachStepRuns(@TempDir Path folder) throws Exception {

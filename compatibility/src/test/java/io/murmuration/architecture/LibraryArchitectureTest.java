@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the rules that span the libraries of a running node. This module has all of them on its class path. */
 @Tag("extended")
+@Tag("cpu")
 final class LibraryArchitectureTest {
     private static final JavaClasses CLASSES = ArchConfiguration.withThreadLocalScope(configuration -> {
         configuration.setResolveMissingDependenciesFromClassPath(false);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The module stays on the public APIs of the framework and of Pekko, and its JSON layer knows nothing of HTTP. */
 @Tag("extended")
+@Tag("cpu")
 final class HttpArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .importUrl(HttpApi.class.getProtectionDomain().getCodeSource().getLocation());

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * event survives. {@code -Dmurmuration.kills=300} raises the number of kills.
  */
 @Tag("extended")
+@Tag("parallel")
 final class KilledProcessIT {
 
     private static final int KILLS = Integer.getInteger("murmuration.kills", 12);

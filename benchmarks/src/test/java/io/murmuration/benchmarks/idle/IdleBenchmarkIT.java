@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("parallel")
 final class IdleBenchmarkIT {
     @Test
     void measuresEachProcess(@TempDir Path folder) throws Exception {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The soak in about two minutes. It measures the machine's capacity, so nothing may run beside it. */
 @Tag("slow")
+@Tag("alone")
 final class SoakIT {
     @Test
     void threeSmallNodesCarryTheLoadThroughAKillARefillAndABackup(@TempDir Path data) throws IOException {

@@ -15,12 +15,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
  * No value that a caller can put into a command or query stops a sample's group, or makes its count negative. The test
  * kit applies the commands with the production code, and checks that the state and all actions survive encoding.
  */
+@Tag("extended")
+@Tag("cpu")
 final class HostileValuesTest {
     private static final long SEED = 1;
     private static final int QUERIES_PER_TYPE = 10;

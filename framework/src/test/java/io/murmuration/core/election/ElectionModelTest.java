@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Seeded random runs of groups of Elections. A failure reports its seed; pass it to {@link #run} to reproduce it. */
 @Tag("extended")
+@Tag("cpu")
 final class ElectionModelTest {
     private static final int SEEDS = 60;
     private static final ElectionSettings LEASES = new ElectionSettings(Rig.T, 0, OptionalInt.of(0));

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * reports its seed.
  */
 @Tag("extended")
+@Tag("cpu")
 final class QuiescenceModelTest {
     private static final int SEEDS = 60;
     private static final ElectionSettings QUIESCENT = new ElectionSettings(Rig.T, 0, OptionalInt.empty(), true);

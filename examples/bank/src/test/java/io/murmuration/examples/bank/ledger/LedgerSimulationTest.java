@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The bank as plain Java, and on five simulated nodes of which any may fail at any time. */
 @Tag("extended")
+@Tag("cpu")
 class LedgerSimulationTest {
     private static final long SEEDS = Long.getLong("murmuration.seeds", 50);
 

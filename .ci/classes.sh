@@ -1,0 +1,70 @@
+# shellcheck shell=bash disable=SC2034
+# Sourced by .ci/run: decides which test class runs in which part and lane. The functions pass source files, one a line.
+
+parts=(cluster operations storage releases examples)
+
+# Prints the part that runs the slow tests of a file.
+part_of() {
+    case $1 in
+        benchmarks/src/*/SoakIT.java) echo default ;;
+        cluster-bootstrap/src/test/java/io/murmuration/bootstrap/*) echo cluster ;;
+        cluster-bootstrap/* | chaos/* | testkit/*/mutants/* | testkit/*/tla/*) echo operations ;;
+        persistence/* | framework/* | sharding/* | rocksdb/* | projections/* | testkit/*) echo storage ;;
+        compatibility/* | http/* | spring-boot-starter/*) echo releases ;;
+        examples/* | benchmarks/src/*) echo examples ;;
+    esac
+}
+
+# Prints the lane of a file. CONTRIBUTING.md describes the tags.
+lane_of() {
+    local tag
+    for tag in alone cpu parallel; do
+        ! grep -q "^@Tag(\"$tag\")" "$1" || { echo "$tag"; return; }
+    done
+    if [[ $1 == *IT.java ]]; then echo serial; else echo parallel; fi
+}
+
+# Prints the files that have tests. SpringBootIT runs those of its own project, and checks their number.
+test_files() {
+    git grep --untracked -lE -e '^(final )?class \w+(Test|IT) extends ' \
+        -e '^ *@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|ArchTest|On\w+Releases?)\b' \
+        -- '*.java' ':!compatibility/src/test/spring-boot' | xargs grep -LE '^(@interface|abstract class) '
+}
+
+# Prints the files that have tests with a tag.
+files_with_tag() {
+    local pattern="Tag\\(\"$1\"\\)"
+    [[ $1 != slow ]] || pattern+='|OnEarlierReleases'
+    test_files | xargs grep -lE "^ *@($pattern)"
+}
+
+# Prints the files whose tests all run in the README's command.
+untagged_files() {
+    test_files | grep -vxFf <(files_with_tag extended; files_with_tag slow)
+}
+
+# Passes on the files for which a function prints a value.
+where() {
+    local file
+    while read -r file; do
+        [[ $("$1" "$file") != "$2" ]] || echo "$file"
+    done
+}
+
+# Turns files into names such as io.murmuration.TidyTest.
+class_names() {
+    sed -E 's#.*src/(test|main)/java/##; s#\.java$##; s#/#.#g' | sort -u
+}
+
+# Prints a line for each test that neither the default run nor a part would run as intended.
+misplaced_tests() {
+    local modules
+    # The module "compatibility" also compiles the starter's tests.
+    modules=$(sed -n 's#^    <module>\(.*\)</module>#\1|#p' pom.xml | tr -d '\n')examples/starter
+    test_files | grep -vE "^($modules)/src/test/java/.*(Test|IT)\.java$" |
+        sed 's#$#: Maven runs only the classes named *Test or *IT in src/test/java of a module.#'
+    files_with_tag slow | where part_of '' | sed 's#$#: no part runs its slow tests. Add it to part_of in .ci/classes.sh.#'
+    git grep --untracked -nE '^ *@Tag\(' -- '*.java' |
+        grep -vE '@Tag\("(extended|slow|pekko-internals)"\)|:@Tag\("(alone|cpu|parallel)"\)' |
+        sed 's#$#: this tag is unknown, or belongs on the class.#'
+}
