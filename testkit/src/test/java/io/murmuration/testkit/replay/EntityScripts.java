@@ -1,0 +1,125 @@
+package io.murmuration.testkit.replay;
+
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.Intervention.Kind;
+import io.murmuration.core.model.Payload;
+import io.murmuration.sharding.shard.DeliveryPause;
+import io.murmuration.testkit.replay.Programs.Do;
+import io.murmuration.testkit.replay.Programs.Other;
+import java.time.Duration;
+import java.util.stream.IntStream;
+
+/** Scripts for the features of entities and shards. */
+final class EntityScripts {
+    private EntityScripts() {}
+
+    static void sentCommands(LeaderScript leader) {
+        leader.title("sent commands");
+        leader.run("a", "send b, send c > add 1", "send b, reject > send a > reject", "send > add 1");
+        leader.elect();
+        leader.runOnce("send b > meta", "sends");
+        leader.title("a receiver with a full backlog");
+        leader.run("a", "emit stuck 4", "send b, send b, send b, send b > emit stuck");
+        if (leader.application.isSharded()) {
+            // The second attempt carries the sender's fill.
+            leader.endBackoffs();
+        }
+        leader.release();
+        leader.elect();
+        leader.release();
+    }
+
+    static void entities(LeaderScript leader) {
+        leader.title("entities");
+        leader.run("", "add 1");
+        leader.runTogether("c/%", "add 0", "note *2000", "add 0", "timer t 1, delete > add 1");
+        leader.pass(1);
+        leader.title("other entries take the places of dry runs");
+        leader.abandonDryRun("add 1000");
+        leader.run("a", "add 1");
+        leader.abandonDryRun("add 1000");
+        leader.append(new Payload.NoOp());
+        leader.abandonDryRun("add 1000");
+        leader.overwrite("add 1");
+        leader.title("work for an entity that a member cannot read waits for a retry");
+        leader.run("b", "timer t 1, emit stuck > add 1");
+        leader.withhold("b");
+        leader.pass(1);
+        leader.release();
+        leader.withhold();
+        leader.intervene(Kind.RETRY_TIMERS, "");
+        leader.intervene(Kind.RETRY_EFFECT, leader.effectId(0));
+        leader.release();
+    }
+
+    static void tables(LeaderScript leader) {
+        leader.title("kinds and tables");
+        leader.ask(new Other("a", "add 5"));
+        leader.ask(new Other("a", "delete"));
+        leader.runTogether("a", "put p 1, put q 2", "put p 3, top", "put r 9, throw", "remove q, remove none, top");
+        leader.runOnce("put q 4", "rows");
+        leader.run("a", "add 1, put r 5, send b, reject > add 1", "timer t 0, emit q > put s 6", "delete");
+        leader.title("requests and answers");
+        leader.run(
+                "b",
+                "request a > put p 1",
+                "request a > reject-typed",
+                "request a > put",
+                "request-other a > add 1",
+                "request a, delete > answer > put p 1");
+        leader.title("a discarded request, and its answer");
+        leader.run("b", "emit stuck, request-stuck a > add 1");
+        leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(1));
+        leader.release();
+        leader.run("b", "request a > answer > throw");
+        leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
+        leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
+        leader.title("a migration that uses rows");
+        leader.activate(leader.level(), 4);
+        leader.title("a discarded request that cannot be read");
+        leader.run("b", "request a > unreadable");
+        leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
+    }
+
+    static void maintenance(LeaderScript leader) {
+        leader.title("more entities and rows than one step of a build takes");
+        IntStream.range(0, 65).forEach(at -> leader.run("e" + at, "add " + (at + 1)));
+        leader.run("a", "fill text 260");
+        leader.title("a build that has no memory, and writes in its middle");
+        leader.fillHeap(100);
+        leader.activate(leader.level(), 1);
+        leader.intervene(Kind.DISCARD_TIMER, leader.firstTimer());
+        leader.fillHeap(0);
+        leader.submitLastOfTerm(
+                leader.proposed(new Intervention(Kind.RETRY_TIMERS, "").encoded()),
+                new Payload.Tick(),
+                leader.proposed(leader.encoded(new Do("e0", "add 1"))),
+                new Payload.Tick(),
+                new Payload.Tick(),
+                leader.proposed(leader.encoded(new Do("a", "put r0 7, remove r99"))));
+        leader.title("an index is dropped, and the rows of a deleted entity are swept");
+        leader.activate(leader.level(), 3);
+        leader.runTogether("a", "delete", "put r1 1, top");
+    }
+
+    static void twoShards(LeaderScript leader) {
+        String own = leader.application.keyIn(0);
+        String foreign = leader.application.keyIn(1);
+        leader.title("a migration, a command and a result for the other shard");
+        leader.activate(leader.level(), 2);
+        leader.run(foreign, "add 1");
+        leader.run(own, "emit-for " + foreign + " > add 1");
+        leader.intervene(Kind.DISCARD_EFFECT, leader.effectId(0));
+        leader.title("a duplicate, a pause and the wrong shard");
+        leader.run(own, "send " + own + " > add 1");
+        Entry envelope = leader.log.entries.get(leader.log.entries.size() - 2);
+        leader.submit(leader.proposed(((Payload.Proposed) envelope.payload()).command()));
+        DeliveryPause pause = new DeliveryPause(1, leader::sendToShard, leader.replica::millis);
+        pause.pause(DrivenReplica.GROUP, Duration.ofMinutes(1), Duration.ZERO);
+        leader.run(own, "send " + own + " > add 1");
+        pause.resume(DrivenReplica.GROUP, Duration.ZERO);
+        leader.elect();
+        leader.run(own, "send " + foreign + " > add 1");
+    }
+}

@@ -1,0 +1,307 @@
+package io.murmuration.testkit.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.Delivery;
+import io.murmuration.Group;
+import io.murmuration.NotAppliedException;
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.EffectRunner;
+import io.murmuration.actor.memory.MemoryPool;
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.DryRun;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Encodings;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.Members;
+import io.murmuration.core.model.NotedResults;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.Command;
+import io.murmuration.testkit.replay.Programs.Do;
+import io.murmuration.testkit.replay.Programs.Mail;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Plays the log, the clock and the callers of a leader. The leader itself decides which ticks, completions and refusals
+ * are logged. Effects whose key begins with {@code stuck} are not delivered until {@link #release}.
+ */
+final class LeaderScript {
+    private static final int ENTRIES_MAX = 1_000;
+    private static final long MILLI = 1_000_000;
+
+    final Application application;
+    final List<String> transcript = new ArrayList<>();
+    final StoredLog log = new StoredLog();
+    final DrivenReplica replica;
+
+    /** Runs before the dry run of each batch, with its first payload. */
+    Consumer<Payload> beforeDryRun = payload -> {};
+
+    long session;
+    long sequence;
+
+    private final boolean recordsState;
+    private final Map<Long, CompletableFuture<Object>> sent = new HashMap<>();
+    private final List<MemoryPool.Account> neighbors = new ArrayList<>();
+    private CompletableFuture<Void> released = new CompletableFuture<>();
+    private Members members = DrivenReplica.FOUNDED;
+    private long term;
+    private boolean continues;
+
+    LeaderScript(Application application, int level, boolean recordsState) {
+        this.application = application;
+        this.recordsState = recordsState;
+        Group<?> group = application.group(this::deliver, this::sendToShard);
+        replica = new DrivenReplica(application, SnapshotStore.Storage.HEAP, transcript)
+                .start(null, NotedResults.NONE, new EffectRunner(group, application.codec, 4_096, Runnable::run));
+        replica.gateway = this::received;
+        elect();
+        activate(level, 0);
+        open(1);
+    }
+
+    int level() {
+        return members.featureLevel();
+    }
+
+    void title(String text) {
+        replica.print("# " + text);
+    }
+
+    void elect() {
+        replica.tell(new MachineMessage.Leads(++term));
+        append(new Payload.NoOp());
+    }
+
+    void activate(int level, int version) {
+        members = members.withFeatureLevel(level).withMachineVersion(version);
+        append(new Payload.MembersSet(members));
+    }
+
+    /** Opens the session that later commands use. */
+    long open(int gateway) {
+        submit(new Payload.OpenSession(new UUID(0, gateway), "g" + gateway));
+        return session;
+    }
+
+    Encoded encoded(Command<?> command) {
+        Encodings forms = application.codec.encodeForLog(command);
+        return level() == 0 && forms.base() != null ? forms.base() : forms.exact();
+    }
+
+    Payload proposed(Encoded command) {
+        sequence++;
+        return new Payload.Proposed(session, sequence, sequence, command);
+    }
+
+    void ask(Command<?> command) {
+        submit(proposed(encoded(command)));
+    }
+
+    /** Runs the programs for one key, each after the previous one has had all its immediate consequences. */
+    void run(String key, String... programs) {
+        Stream.of(programs).forEach(program -> ask(new Do(key, program)));
+    }
+
+    /** Runs the programs in one batch. */
+    void runTogether(String key, String... programs) {
+        submit(Stream.of(programs)
+                .map(program -> proposed(encoded(new Do(key, program))))
+                .toArray(Payload[]::new));
+    }
+
+    void runOnce(String program, String... spellings) {
+        Do command = new Do("a", program);
+        Encoded encoded = encoded(command);
+        submit(proposed(new KeyedCommand(List.of(spellings), application.codec.fingerprint(command, encoded), encoded)
+                .wrapped()));
+    }
+
+    void intervene(Intervention.Kind kind, String target) {
+        submit(proposed(new Intervention(kind, target).encoded()));
+    }
+
+    String effectId(int position) {
+        return replica.pending().effects().get(position).id().toString();
+    }
+
+    String firstTimer() {
+        return replica.pending().timers().get(0).key();
+    }
+
+    void pass(long millis) {
+        long end = replica.nanos + millis * MILLI;
+        while (replica.wakeAt != Deadline.NEVER && replica.wakeAt <= end) {
+            moveClockTo(Math.max(replica.nanos, replica.wakeAt));
+            replica.wakeAt = Deadline.NEVER;
+            replica.tell(new MachineMessage.Wake());
+            submit();
+        }
+        moveClockTo(end);
+    }
+
+    private void moveClockTo(long nanos) {
+        replica.millis += nanos / MILLI - replica.nanos / MILLI;
+        replica.nanos = nanos;
+    }
+
+    /** Advances only the clock of backoffs, so that each failed effect has another attempt. */
+    void endBackoffs() {
+        replica.nanos += Duration.ofDays(1).toNanos();
+        pass(1);
+    }
+
+    void release() {
+        released.complete(null);
+        submit();
+        released = new CompletableFuture<>();
+    }
+
+    /** Lets other groups hold a part of the node's limit for data. With so many, a group of 2 KiB is not small. */
+    void fillHeap(int percent) {
+        MemoryPool pool = replica.memory.pool(MemoryUse.DATA);
+        while (neighbors.size() < 1_000) {
+            neighbors.add(pool.open());
+        }
+        neighbors.get(0).set(pool.limit() * percent / 100);
+    }
+
+    /** Another member reports that it cannot read these entities, and no others. */
+    void withhold(String... keys) {
+        replica.tell(new Wire(DrivenReplica.GROUP, DrivenReplica.PEER, new MachineRpc.CannotRead(List.of(keys))));
+    }
+
+    /** Asks for a dry run whose entry is never logged. */
+    void abandonDryRun(String program) {
+        Entry entry = entry(0, proposed(encoded(new Do("a", program))));
+        replica.tell(new MachineMessage.RunDry(new DryRun(0, List.of(entry), continues)));
+        continues = false;
+    }
+
+    /** Logs an entry of the next leader before this one learns that it has lost its term. */
+    void overwrite(String program) {
+        term++;
+        append(proposed(encoded(new Do("a", program))));
+        elect();
+    }
+
+    /** Logs an entry without a dry run. */
+    void append(Payload payload) {
+        continues = false;
+        commit(entry(0, payload));
+        submit();
+    }
+
+    /** Logs the payloads, and all that the leader adds, as their dry runs decide. */
+    void submit(Payload... payloads) {
+        List<Payload> queue = replica.appended;
+        Collections.addAll(queue, payloads);
+        for (replica.drain(); !queue.isEmpty(); replica.drain()) {
+            if (level() < FeatureLevel.MANAGED_STATE) {
+                commit(entry(0, queue.remove(0)));
+            } else {
+                logBatch(queue);
+            }
+        }
+    }
+
+    /** Submits ticks that the leader has not asked for. It counts its own, so it logs none until the next term. */
+    void submitLastOfTerm(Payload... payloads) {
+        replica.tell(new MachineMessage.Leads(0));
+        submit(payloads);
+        elect();
+    }
+
+    private void logBatch(List<Payload> queue) {
+        beforeDryRun.accept(queue.get(0));
+        List<Entry> batch = IntStream.range(0, queue.size())
+                .mapToObj(at -> entry(at, queue.get(at)))
+                .toList();
+        replica.dryRun = null;
+        replica.tell(new MachineMessage.RunDry(new DryRun(log.entries.size(), batch, continues)));
+        continues = true;
+        DryRun.Result result = replica.dryRun;
+        for (Entry entry : batch.subList(0, result.count())) {
+            Payload decision = result.replaced().getOrDefault(entry.index(), queue.remove(0));
+            if (decision instanceof Payload.NoOp && !decision.equals(entry.payload())) {
+                title("NOT LOGGED " + Lines.of(entry.payload()));
+            }
+            log.dryRuns.set((int) entry.index());
+            commit(entry(0, decision));
+        }
+    }
+
+    private Entry entry(int offset, Payload payload) {
+        return new Entry(new EntryId(log.entries.size() + 1L + offset, term), replica.millis, payload);
+    }
+
+    private void commit(Entry entry) {
+        assertThat(entry.index()).as("entries of one script").isLessThan(ENTRIES_MAX);
+        log.entries.add(entry);
+        replica.commit(entry, true);
+        if (recordsState) {
+            replica.printChanges();
+            if (StoredLog.hasSnapshot(entry.index())) {
+                replica.printSnapshot();
+                log.snapshots.add(replica.snapshot());
+            }
+        }
+    }
+
+    /** Ends the log at a snapshot. */
+    void finish() {
+        while (!StoredLog.hasSnapshot(log.entries.size())) {
+            submit(new Payload.NoOp());
+        }
+        log.digests.addAll(replica.digests);
+    }
+
+    private CompletionStage<?> deliver(Mail mail, Delivery delivery) {
+        Do result = mail.program().isEmpty() ? null : new Do(mail.key(), mail.program());
+        return delivery.key().startsWith("stuck")
+                ? released.thenApply(any -> result)
+                : CompletableFuture.completedFuture(result);
+    }
+
+    /** This replica receives the commands for all shards. */
+    @SuppressWarnings("unchecked") // the reply is decoded from that of the command
+    <R> CompletionStage<R> sendToShard(int shard, Command<R> command, Duration timeout) {
+        replica.appended.add(proposed(encoded(command)));
+        return (CompletionStage<R>) sent.computeIfAbsent(sequence, any -> new CompletableFuture<>());
+    }
+
+    private void received(ClientRpc message) {
+        if (message instanceof ClientRpc.Opened opened) {
+            session = opened.session();
+            return;
+        }
+        for (ClientRpc.Outcome outcome : ((ClientRpc.Outcomes) message).outcomes()) {
+            CompletableFuture<Object> sender = sent.remove(outcome.sequence());
+            if (sender != null && outcome.reply() instanceof Reply.Replied replied) {
+                sender.complete(application.codec.decode(replied.value()));
+            } else if (sender != null) {
+                sender.completeExceptionally(new NotAppliedException.Overloaded("refused", Duration.ZERO));
+            }
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.murmuration.testkit.replay;
+
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The production codec with two changes. Its shapes are fixed, because the real ones include Jackson's version. And it
+ * fails for values with the text {@code unreadable}, {@code unstorable} or {@code unwritable}, as it would for
+ * unsuitable types.
+ */
+final class RecordingCodec {
+    private RecordingCodec() {}
+
+    static Codec around(Codec production) {
+        return (Codec) Proxy.newProxyInstance(
+                Codec.class.getClassLoader(), new Class<?>[] {Codec.class}, (proxy, method, arguments) -> {
+                    try {
+                        return changed(method.getName(), arguments, method.invoke(production, arguments));
+                    } catch (InvocationTargetException thrown) {
+                        throw thrown.getCause();
+                    }
+                });
+    }
+
+    private static Object changed(String method, Object[] arguments, Object result) {
+        if (method.equals("decode") && holds((Encoded) arguments[0], "unreadable")) {
+            throw new Codec.CodecException("It is unreadable.", null);
+        }
+        if (result instanceof Encoded encoded && holds(encoded, "unstorable")) {
+            throw new Codec.CodecException("It is unstorable.", null, "text", encoded);
+        }
+        if (method.equals("encodeReply") && arguments[0].equals("unwritable")) {
+            throw new Codec.CodecException("It is unwritable.", null);
+        }
+        return method.endsWith("Shape") ? (Object) 2L : result;
+    }
+
+    /** Matches whole strings only, by the length that CBOR writes before them. */
+    private static boolean holds(Encoded value, String word) {
+        String bytes = new String(value.bytes(), StandardCharsets.ISO_8859_1);
+        return bytes.equals(word) || bytes.contains((char) (0x60 + word.length()) + word);
+    }
+}
