@@ -37,7 +37,7 @@ final class Bodies {
         if (!body.isKnownEmpty() && Headers.namesEncoding(request)) {
             throw new Refusal(Problem.of(
                             Problem.Code.UNSUPPORTED_ENCODING,
-                            "This service decodes no Content-Encoding. Send the body uncompressed, without that header.")
+                            "This service decodes no Content-Encoding. Send the body uncompressed, without it.")
                     .withHeader("Accept-Encoding", "identity"));
         }
         if (body.getContentLengthOption().orElse(0) > bytesMax) {
