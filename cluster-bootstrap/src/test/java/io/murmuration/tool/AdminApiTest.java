@@ -138,7 +138,7 @@ final class AdminApiTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"gzip, 415", "'identity, br', 415", "identity, 200"})
+    @CsvSource({"gzip, 415", "'identity, br', 415", "identity, 200", "UTF-8, 200"})
     void refusesABodyWithAContentEncoding(String coding, int status) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create(nodes.url("n1") + "/murmuration/undrain"))
                 .headers("Authorization", "Bearer " + AdminNodes.TOKEN, "Content-Type", "application/json")

@@ -122,6 +122,9 @@ final class OutcomesTest {
         assertThat(post(PORT, "/add", add("encoded", 1), "Content-Encoding: Identity")
                         .summary())
                 .isEqualTo("200 \"1\"");
+        assertThat(post(PORT, "/add", add("encoded", 1), "Content-Encoding: UTF-8")
+                        .summary())
+                .isEqualTo("200 \"2\"");
     }
 
     @Test

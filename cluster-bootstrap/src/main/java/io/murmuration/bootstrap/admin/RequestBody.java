@@ -60,10 +60,13 @@ final class RequestBody {
                 });
     }
 
+    /** Some clients put the charset or media type of a plain body into this header. */
     private static boolean namesEncoding(HttpRequest request) {
         for (HttpHeader header : request.getHeaders()) {
             if (header.is("content-encoding")
-                    && !header.value().replaceAll("(?i)identity|,", "").isBlank()) {
+                    && !header.value()
+                            .replaceAll("(?i)identity|none|utf-?8|iso-8859-1|(us-)?ascii|application/json|,", "")
+                            .isBlank()) {
                 return true;
             }
         }

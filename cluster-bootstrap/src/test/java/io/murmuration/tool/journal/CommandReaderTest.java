@@ -63,7 +63,8 @@ final class CommandReaderTest {
 
     private CommandReader.Shown read(Encoded command) {
         ConfigFactory.invalidateCaches();
-        try (CommandReader reader = CommandReader.open(new PrintWriter(notes, true))) {
+        try (CommandReader reader =
+                CommandReader.open(CommandReaderTest.class.getClassLoader(), new PrintWriter(notes, true))) {
             return reader.read(command);
         }
     }

@@ -25,7 +25,8 @@ final class EntryLinesTest {
     void printsHeldTimersAndInterventions() {
         StringWriter text = new StringWriter();
         StringWriter json = new StringWriter();
-        try (CommandReader commands = CommandReader.open(new PrintWriter(new StringWriter()))) {
+        try (CommandReader commands =
+                CommandReader.open(EntryLinesTest.class.getClassLoader(), new PrintWriter(new StringWriter()))) {
             for (Payload payload : PAYLOADS) {
                 Entry entry = new Entry(new EntryId(1, 1), 0, payload);
                 new TextLines(new PrintWriter(text), commands).entry(entry, EntryWalk.Standing.IN_THE_LOG);

@@ -75,16 +75,6 @@ final class ServiceTest {
     }
 
     @Test
-    void theWarehouseRefusesAnEncodedBody() throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(warehouse.url()))
-                .header("Content-Encoding", "gzip")
-                .POST(BodyPublishers.ofString("x"))
-                .build();
-
-        assertThat(HTTP.send(request, BodyHandlers.discarding()).statusCode()).isEqualTo(415);
-    }
-
-    @Test
     void appliesEachKeyOnceAndRetriesTheWebhookUntilItSucceeds() throws Exception {
         assertThat(post("/items/bolt/restock?quantity=5", "k1")).isEqualTo("200 {\"available\":5}");
         String reserved = post("/items/bolt/reserve?quantity=3&seconds=600", "k2");

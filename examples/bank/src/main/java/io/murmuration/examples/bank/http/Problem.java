@@ -53,9 +53,11 @@ public record Problem(
                 "The body exceeds 64 KiB (65,536 bytes). Send one payment per request.");
     }
 
-    /** Refuses a body if the values of its Content-Encoding list anything but "identity". */
+    /** Refuses a body whose Content-Encoding names a coding. Some clients put the charset or media type there. */
     public static Optional<Problem> ofEncodings(List<String> values) {
-        return String.join(",", values).replaceAll("(?i)identity|,", "").isBlank()
+        return String.join(",", values)
+                        .replaceAll("(?i)identity|none|utf-?8|iso-8859-1|(us-)?ascii|application/json|,", "")
+                        .isBlank()
                 ? Optional.empty()
                 : Optional.of(of(
                         415,

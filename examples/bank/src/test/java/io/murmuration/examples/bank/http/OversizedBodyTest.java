@@ -82,7 +82,7 @@ class OversizedBodyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"gzip, 415", "'identity, br', 415", "identity, 400"})
+    @CsvSource({"gzip, 415", "'identity, br', 415", "identity, 400", "UTF-8, 400"})
     void refusesAnEncodedBodyBeforeItParsesIt(String coding, int status) throws Exception {
         try (Socket socket = start("Content-Encoding: " + coding + "\r\nContent-Length: 1\r\n\r\nx")) {
             socket.shutdownOutput();

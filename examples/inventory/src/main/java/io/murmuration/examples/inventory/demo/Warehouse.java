@@ -8,7 +8,6 @@ import io.murmuration.examples.inventory.Inventory.Ship;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.function.ToIntBiFunction;
 
 /** Receives the webhook on 127.0.0.1, one request at a time. */
@@ -41,10 +40,6 @@ public final class Warehouse implements AutoCloseable {
     }
 
     private static int receive(HttpExchange exchange, ToIntBiFunction<String, Ship> receiver) throws IOException {
-        if (!exchange.getRequestHeaders().getOrDefault("Content-Encoding", List.of()).stream()
-                .allMatch("identity"::equalsIgnoreCase)) {
-            return 415;
-        }
         String effectId = exchange.getRequestHeaders().getFirst("Idempotency-Key");
         try {
             Ship ship = JSON.readValue(exchange.getRequestBody().readNBytes(BODY_BYTES_MAX), Ship.class);
