@@ -11,13 +11,16 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An ArchUnit rule that reports nondeterministic calls in folds: clocks, randomness, identity hashes, I/O and anything
@@ -166,35 +169,61 @@ public final class DeterminismRule {
      */
     public static ArchCondition<JavaClass> reachNothingThatDiffers() {
         return new ArchCondition<>("reach nothing that may differ from node to node") {
+            /** The methods that this evaluation has inspected. Most are reached from many others. */
+            private final Map<JavaCodeUnit, Body> bodies = new ConcurrentHashMap<>();
+
             @Override
             public void check(JavaClass holder, ConditionEvents events) {
-                holder.getCodeUnits().forEach(unit -> follow(holder, unit, events));
+                holder.getCodeUnits().forEach(unit -> follow(holder, unit, bodies, events));
+            }
+
+            @Override
+            public void finish(ConditionEvents events) {
+                bodies.clear();
             }
         };
     }
 
     /** Searches breadth first, so that the reported call path is a shortest one. */
-    private static void follow(JavaClass holder, JavaCodeUnit start, ConditionEvents events) {
-        Map<JavaCodeUnit, String> paths = new LinkedHashMap<>();
-        ArrayDeque<JavaCodeUnit> next = new ArrayDeque<>(List.of(start));
-        paths.put(start, name(start.getOwner(), start.getName()));
+    private static void follow(
+            JavaClass holder, JavaCodeUnit start, Map<JavaCodeUnit, Body> bodies, ConditionEvents events) {
+        Set<JavaCodeUnit> seen = new HashSet<>(List.of(start));
+        ArrayDeque<CallPath> next = new ArrayDeque<>(List.of(new CallPath(null, start)));
         while (!next.isEmpty()) {
-            JavaCodeUnit unit = next.remove();
-            String path = paths.get(unit);
-            unit.getAccessesFromSelf().forEach(access -> {
-                AccessTarget target = access.getTarget();
-                forbidden(target)
-                        .ifPresent(found -> events.add(SimpleConditionEvent.violated(
-                                holder,
-                                path + " -> " + name(target.getOwner(), target.getName())
-                                        + " may differ from node to node; " + found.instead() + " ("
-                                        + access.getSourceCodeLocation() + ")")));
-                called(target).filter(unseen -> !paths.containsKey(unseen)).ifPresent(unseen -> {
-                    paths.put(unseen, path + " -> " + name(unseen.getOwner(), unseen.getName()));
-                    next.add(unseen);
-                });
-            });
+            CallPath path = next.remove();
+            Body body = bodies.computeIfAbsent(path.last(), DeterminismRule::inspect);
+            for (String violation : body.violations()) {
+                events.add(SimpleConditionEvent.violated(holder, path + " -> " + violation));
+            }
+            for (JavaCodeUnit callee : body.callees()) {
+                if (seen.add(callee)) {
+                    next.add(new CallPath(path, callee));
+                }
+            }
         }
+    }
+
+    private record CallPath(@Nullable CallPath caller, JavaCodeUnit last) {
+        @Override
+        public String toString() {
+            return (caller == null ? "" : caller + " -> ") + name(last.getOwner(), last.getName());
+        }
+    }
+
+    /** What a method itself does wrong, and what it calls. */
+    private record Body(List<String> violations, List<JavaCodeUnit> callees) {}
+
+    private static Body inspect(JavaCodeUnit unit) {
+        Body body = new Body(new ArrayList<>(), new ArrayList<>());
+        unit.getAccessesFromSelf().forEach(access -> {
+            AccessTarget target = access.getTarget();
+            forbidden(target)
+                    .map(found -> name(target.getOwner(), target.getName()) + " may differ from node to node; "
+                            + found.instead() + " (" + access.getSourceCodeLocation() + ")")
+                    .ifPresent(body.violations()::add);
+            called(target).ifPresent(body.callees()::add);
+        });
+        return body;
     }
 
     private static Optional<Forbidden> forbidden(AccessTarget target) {
