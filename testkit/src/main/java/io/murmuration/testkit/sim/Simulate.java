@@ -192,8 +192,13 @@ final class Simulate implements Callable<Integer> {
 
     /** Runs one seed of a range. A failure names the command that runs this seed alone. */
     Report run(long chosen) {
+        return run(chosen, UnaryOperator.identity());
+    }
+
+    /** The same, with listeners that {@code observed} adds. */
+    Report run(long chosen, UnaryOperator<SimulatedCluster<?>> observed) {
         try {
-            return machine.run(chosen, this::configured);
+            return machine.run(chosen, cluster -> observed.apply(configured(cluster)));
         } catch (Violation violation) {
             throw new Violation(violation.invariant(), violation.getMessage() + reproduction(chosen), violation);
         } catch (RuntimeException broken) {

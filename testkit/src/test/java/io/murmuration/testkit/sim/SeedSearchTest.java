@@ -2,11 +2,18 @@ package io.murmuration.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.machine.RowPage;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,6 +24,7 @@ import picocli.CommandLine;
  * failure names the command that reproduces it. Each tier continues where the one before it ends.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("cpu")
 final class SeedSearchTest {
     private static final long QUICK_SEEDS = 20;
     private static final long EXTENDED_SEEDS = 400;
@@ -25,10 +33,17 @@ final class SeedSearchTest {
     private static final long ENTITIES_QUICK_SEEDS = 4;
     private static final long ENTITIES_EXTENDED_SEEDS = 24;
     private static final long SHARDED_ENTITIES_EXTENDED_SEEDS = 3;
+    private static final long SHARDED_TABLES_EXTENDED_SEEDS = 3;
+    private static final long SHARDED_FEED_EXTENDED_SEEDS = 3;
     private static final long SEEDS = Long.getLong("murmuration.seeds", 2_000);
 
     /** Seed 1 runs the registers, and seed 2 the jobs. */
     private static final long QUICK_SEEDS_PER_SIZE = 2;
+
+    // A projection's steps in a trace. Its position is a generation, followed by an offset once the state is loaded.
+    private static final String STARTS = ".* from '' to .*";
+    private static final String FOLLOWS_EVENTS = ".* from '(\\d+) (\\d+)-\\w+' to '\\1 (?!\\2-)\\d+-\\w+'";
+    private static final String REBUILDS = ".* from '(\\d+) .*' to '(?!\\1 ).*";
 
     @Test
     void holdsAllInvariantsAndRecovers() throws InterruptedException {
@@ -145,10 +160,32 @@ final class SeedSearchTest {
     }
 
     @Test
+    @Tag("extended")
+    void holdsWithShardedTables() throws InterruptedException {
+        Queue<Call> calls = new ConcurrentLinkedQueue<>();
+
+        searchMachine("SHARDED_TABLES", 1, SHARDED_TABLES_EXTENDED_SEEDS, 2, cluster -> cluster.calls(calls::add));
+
+        assertThat(groupsThatAnswered(calls, "Take", answer -> answer instanceof List<?> rows && !rows.isEmpty()))
+                .as("shards whose folds found a row in an index")
+                .hasSizeGreaterThan(1);
+        assertThat(groupsThatAnswered(calls, "Order", answer -> true))
+                .as("shards that sent a request")
+                .hasSizeGreaterThan(1);
+        assertThat(groupsThatAnswered(
+                        calls,
+                        "Find",
+                        answer -> answer instanceof RowPage<?> page
+                                && page.entries().size() > 1))
+                .as("services that merged a page of rows from all shards")
+                .containsExactly("shelves");
+    }
+
+    @Test
     @Tag("slow")
     void holdsInMoreSeedsWithRowsIndicesAndAnswers() throws InterruptedException {
         searchMachine("TABLES", 11, SEEDS / 10, 0);
-        searchMachine("SHARDED_TABLES", 1, SEEDS / 100, 2);
+        searchMachine("SHARDED_TABLES", SHARDED_TABLES_EXTENDED_SEEDS + 1, SEEDS / 100, 2);
     }
 
     @Test
@@ -158,10 +195,45 @@ final class SeedSearchTest {
     }
 
     @Test
+    @Tag("extended")
+    void holdsWithAShardedFeed() throws InterruptedException {
+        Queue<Call> calls = new ConcurrentLinkedQueue<>();
+        Set<String> unseen = new CopyOnWriteArraySet<>(List.of(STARTS, FOLLOWS_EVENTS, REBUILDS));
+        Consumer<String> listener = line -> {
+            if (line.contains("a projection goes")) {
+                unseen.removeIf(line::matches);
+            }
+        };
+
+        // A trace is costly, so later seeds have one only if they need it.
+        searchMachine(
+                "SHARDED_FEED",
+                1,
+                SHARDED_FEED_EXTENDED_SEEDS,
+                0,
+                cluster -> (unseen.isEmpty() ? cluster : cluster.trace(listener)).calls(calls::add));
+
+        assertThat(groupsThatAnswered(calls, "Change", answer -> true))
+                .as("shards that published events")
+                .hasSizeGreaterThan(1);
+        assertThat(unseen).as("steps that no projection took").isEmpty();
+    }
+
+    @Test
     @Tag("slow")
     void holdsInMoreSeedsWithAFeed() throws InterruptedException {
         searchMachine("FEED", 7, SEEDS / 10, 0);
-        searchMachine("SHARDED_FEED", 1, SEEDS / 100, 0);
+        searchMachine("SHARDED_FEED", SHARDED_FEED_EXTENDED_SEEDS + 1, SEEDS / 100, 0);
+    }
+
+    private static Set<String> groupsThatAnswered(Queue<Call> calls, String type, Predicate<Object> answer) {
+        return calls.stream()
+                .filter(call -> call.outcome() == Call.Outcome.ANSWERED && answer.test(call.answer()))
+                .filter(call -> Stream.of(call.command(), call.query())
+                        .anyMatch(asked -> asked != null
+                                && asked.getClass().getSimpleName().equals(type)))
+                .map(Call::group)
+                .collect(Collectors.toSet());
     }
 
     private static void searchShards(long first, long last, int waiters) throws InterruptedException {
@@ -169,10 +241,17 @@ final class SeedSearchTest {
     }
 
     private static void searchMachine(String machine, long first, long last, int waiters) throws InterruptedException {
+        searchMachine(machine, first, last, waiters, UnaryOperator.identity());
+    }
+
+    private static void searchMachine(
+            String machine, long first, long last, int waiters, UnaryOperator<SimulatedCluster<?>> observed)
+            throws InterruptedException {
         CommandLine line = Simulate.commandLine();
         line.parseArgs("--machine", machine, "--waiters", String.valueOf(waiters));
         Simulate simulate = line.getCommand();
-        SeedRunner runner = new SeedRunner(simulate::run, Runtime.getRuntime().availableProcessors());
+        SeedRunner runner = new SeedRunner(
+                seed -> simulate.run(seed, observed), Runtime.getRuntime().availableProcessors());
 
         Report total = runner.run(first, last).total();
 

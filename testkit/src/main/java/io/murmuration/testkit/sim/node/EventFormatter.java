@@ -42,10 +42,11 @@ public final class EventFormatter {
             return body.getClass().getSimpleName();
         }
         String text = body.toString();
-        text = UUID_TAIL.matcher(text).replaceAll("$1");
-        text = ENTRY_ID.matcher(text).replaceAll("$1@$2");
-        text = ENTRY.matcher(text).replaceAll("[$1 ");
-        text = ENCODED.matcher(text).replaceAll("$1");
+        // Most events match no pattern, and searching for a literal is much cheaper.
+        text = text.contains("-") ? UUID_TAIL.matcher(text).replaceAll("$1") : text;
+        text = text.contains("EntryId[") ? ENTRY_ID.matcher(text).replaceAll("$1@$2") : text;
+        text = text.contains("Entry[") ? ENTRY.matcher(text).replaceAll("[$1 ") : text;
+        text = text.contains("Encoded[") ? ENCODED.matcher(text).replaceAll("$1") : text;
         text = text.contains("Noted[") ? DIGEST.matcher(text).replaceAll("") : text;
         int at = text.indexOf("$$Lambda");
         return at < 0 ? text : text.substring(0, at).replaceAll("reader=\\S*$", "reader]");
