@@ -1,7 +1,7 @@
 package io.murmuration.testkit.mutants;
 
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +16,11 @@ record Hunt(long seed, int seeds, @Nullable Finding finding) {
     /** A mutant survives if this many seeds do not catch it. */
     static final int SEEDS_MAX = 300;
 
-    /** Trials of the unpatched code, by unit test or by faults and number of groups. */
-    private static final Map<String, Trial> CONTROLS = new ConcurrentHashMap<>();
+    /** All controls share one copy of the code, so that it stays JIT-compiled. */
+    private static final PatchedCode UNPATCHED = new PatchedCode(List.of(), null);
+
+    /** The controls that have passed, by unit test or by faults, number of groups and seed. */
+    private static final Set<String> PASSED = ConcurrentHashMap.newKeySet();
 
     static Hunt of(Mutant mutant, long from) {
         return of(mutant, from, SEEDS_MAX);
@@ -37,16 +40,24 @@ record Hunt(long seed, int seeds, @Nullable Finding finding) {
         return new Hunt(from + most - 1, most, null);
     }
 
-    /** Runs the same trial on the unpatched code, which is loaded only once so that it stays JIT-compiled. */
+    /** Runs the same trial on the unpatched code, unless another mutant has needed it before. */
     static @Nullable Finding control(Mutant mutant, long seed) {
         String test = mutant.unitTest();
-        String key = test == null ? mutant.faults() + " " + mutant.groups() : test;
-        return CONTROLS.computeIfAbsent(key, any -> unmutated(mutant)).run(seed);
+        String key = test == null ? mutant.faults() + " " + mutant.groups() + " " + seed : test;
+        if (PASSED.contains(key)) {
+            return null;
+        }
+        Finding finding = test == null
+                ? UNPATCHED.simulator(mutant.faults(), mutant.groups()).run(seed)
+                : unitControl(test, seed);
+        if (finding == null) {
+            PASSED.add(key);
+        }
+        return finding;
     }
 
-    private static Trial unmutated(Mutant mutant) {
-        String test = mutant.unitTest();
-        PatchedCode code = new PatchedCode(List.of(), test);
-        return test == null ? code.simulator(mutant.faults(), mutant.groups()) : code.unit(test);
+    /** Unit tests are not written to run beside each other in one class loader. */
+    private static synchronized @Nullable Finding unitControl(String test, long seed) {
+        return UNPATCHED.unit(test).run(seed);
     }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("cpu")
 final class MutantsIT {
     static List<Mutant> mutants() {
         return Mutants.all();
@@ -26,7 +27,7 @@ final class MutantsIT {
         Hunt hunt = Hunt.of(mutant, mutant.from());
 
         Finding finding = hunt.finding();
-        if (hunt.seeds() > 10) {
+        if (hunt.seeds() > 1) {
             System.out.println("To save time, let \"" + mutant.name() + "\" start from seed " + hunt.seed() + ".");
         }
         assertThat(finding)

@@ -19,6 +19,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.FileObject;
@@ -53,17 +56,32 @@ final class PatchedCode {
     private static final String SHARED = PatchedCode.class.getPackageName();
     private static final List<String> TRIALS = List.of(SimulatorTrial.class.getName(), Chain.class.getName());
 
-    private final Map<String, byte[]> changed;
+    private static final Pattern CONSTANT = Pattern.compile("\\b[A-Z][A-Z0-9_]*\\s+=[^=][^;]*;");
+
+    /** The unpatched class files that have been read from the build or compiled from a test's source. */
+    private static final Map<String, byte[]> ORIGINALS = new ConcurrentHashMap<>();
+
+    private static final Set<Path> COMPILED_TESTS = ConcurrentHashMap.newKeySet();
+
+    /** A file manager keeps its index of the jars, which costs more than compiling a file. It is not thread-safe. */
+    private static final ThreadLocal<StandardJavaFileManager> FILES =
+            ThreadLocal.withInitial(() -> compiler().getStandardFileManager(null, null, null));
+
     private final Loader loader;
 
     PatchedCode(List<Patch> patches, @Nullable String unitTest) {
         List<JavaFileObject> sources = new ArrayList<>();
-        patched(patches).forEach((file, text) -> sources.add(new Source(file, text)));
-        if (unitTest != null) {
+        Map<Path, String> texts = patched(patches);
+        texts.forEach((file, text) -> sources.add(new Source(file, text)));
+        if (unitTest != null && texts.keySet().stream().anyMatch(file -> changesConstant(file, texts.get(file)))) {
             sources.add(new Source(test(unitTest), read(test(unitTest))));
         }
-        this.changed = sources.isEmpty() ? Map.of() : compile(sources);
-        this.loader = new Loader(changed);
+        this.loader = new Loader(sources.isEmpty() ? Map.of() : compile(sources));
+    }
+
+    /** The compiler copies constants into a test, so such a mutant cannot share the test's class files. */
+    private static boolean changesConstant(Path file, String patched) {
+        return !CONSTANT.matcher(read(file)).results().allMatch(constant -> patched.contains(constant.group()));
     }
 
     /** Returns the patched text of each affected file. */
@@ -87,6 +105,11 @@ final class PatchedCode {
     }
 
     Trial unit(String test) {
+        Path file = test(test);
+        if (!file.startsWith(SIMULATOR_TESTS) && !COMPILED_TESTS.contains(file)) {
+            compile(List.of(new Source(file, read(file)))).forEach(ORIGINALS::putIfAbsent);
+            COMPILED_TESTS.add(file);
+        }
         int hash = test.indexOf('#');
         try {
             return new UnitTrial(loader.loadClass(test.substring(0, hash)), test.substring(hash + 1));
@@ -152,11 +175,15 @@ final class PatchedCode {
 
     // ---- compiling
 
-    private static Map<String, byte[]> compile(List<JavaFileObject> sources) {
+    private static JavaCompiler compiler() {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         if (compiler == null) {
             throw new IllegalStateException("Mutants need the Java compiler. Run them on a JDK.");
         }
+        return compiler;
+    }
+
+    private static Map<String, byte[]> compile(List<JavaFileObject> sources) {
         StringWriter diagnostics = new StringWriter();
         List<String> options = List.of(
                 "-classpath",
@@ -166,15 +193,13 @@ final class PatchedCode {
                 "-proc:none",
                 "-nowarn",
                 "-Xlint:none");
-        try (Output output = new Output(compiler.getStandardFileManager(null, null, null))) {
-            if (!compiler.getTask(diagnostics, output, null, options, null, sources)
-                    .call()) {
-                throw new IllegalStateException("This mutant does not compile:\n" + diagnostics);
-            }
-            return output.classes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        Output output = new Output(FILES.get());
+        if (!compiler()
+                .getTask(diagnostics, output, null, options, null, sources)
+                .call()) {
+            throw new IllegalStateException("This mutant does not compile:\n" + diagnostics);
         }
+        return output.classes();
     }
 
     /** The class path for compiling the patched sources. */
@@ -266,11 +291,17 @@ final class PatchedCode {
         }
 
         private byte[] built(String name) throws ClassNotFoundException {
+            byte[] known = ORIGINALS.get(name);
+            if (known != null) {
+                return known;
+            }
             try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
                 if (in == null) {
                     throw new ClassNotFoundException(name);
                 }
-                return in.readAllBytes();
+                byte[] bytes = in.readAllBytes();
+                ORIGINALS.put(name, bytes);
+                return bytes;
             } catch (IOException e) {
                 throw new ClassNotFoundException(name, e);
             }
