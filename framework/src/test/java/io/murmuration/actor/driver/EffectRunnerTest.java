@@ -67,10 +67,12 @@ class EffectRunnerTest {
     @Test
     void anyErrorFailsTheAttemptAtOnce() {
         for (Error error : List.of(new ServiceConfigurationError("a"), new OutOfMemoryError("b"), new Error("c"))) {
-            assertThat(errorOf(run(1, (mail, delivery) -> {
-                        throw error;
-                    })))
-                    .isEqualTo(error.toString());
+            CompletableFuture<MachineMessage> outcome = run(1, (mail, delivery) -> {
+                throw error;
+            });
+
+            assertThat(outcome).isDone();
+            assertThat(errorOf(outcome)).isEqualTo(error.toString());
         }
     }
 

@@ -3,6 +3,9 @@ package io.murmuration.testkit.mutants;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one unit test of the framework against patched code, for bugs that the simulator does not find reliably. */
@@ -28,6 +31,13 @@ final class UnitTrial implements Trial {
             test.invoke(constructor.newInstance());
             return null;
         } catch (InvocationTargetException thrown) {
+            if (thrown.getCause() instanceof IncompatibleClassChangeError changed) {
+                throw new IllegalStateException("The patch changes a signature. Patch its users too.", changed);
+            }
+            if (Stream.<Throwable>iterate(thrown, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(UnitTrial::isWallClockTimeout)) {
+                throw new IllegalStateException("The test has timed out, which says nothing about the patch.", thrown);
+            }
             return new Finding(type.getSimpleName() + "#" + method, String.valueOf(thrown.getCause()));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
@@ -35,5 +45,12 @@ final class UnitTrial implements Trial {
         } finally {
             Thread.currentThread().setContextClassLoader(outer);
         }
+    }
+
+    /** A timeout in simulated time does not come from the JDK. */
+    private static boolean isWallClockTimeout(Throwable thrown) {
+        return thrown instanceof TimeoutException
+                && thrown.getStackTrace().length > 0
+                && thrown.getStackTrace()[0].getClassName().startsWith("java.util.concurrent.");
     }
 }

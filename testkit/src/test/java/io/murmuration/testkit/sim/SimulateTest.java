@@ -2,14 +2,15 @@ package io.murmuration.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.testkit.ComputingProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,8 +18,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the command line, and that a seed gives the same trace in every process and on every installed JDK. */
+@Tag("cpu")
 final class SimulateTest {
-    private static final long TIMEOUT_SECONDS = 60;
+    private static final Duration CPU_TIME_MAX = Duration.ofMinutes(1);
 
     @TempDir
     Path folder;
@@ -61,7 +63,7 @@ final class SimulateTest {
                 .redirectOutput(file.toFile())
                 .start();
         try {
-            assertThat(child.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(ComputingProcess.endsWithin(child, CPU_TIME_MAX)).isTrue();
             assertThat(child.exitValue()).as("%s", file).isZero();
         } finally {
             child.destroyForcibly();

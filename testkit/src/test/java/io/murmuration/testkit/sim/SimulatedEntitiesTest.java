@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The simulator runs an application's own machine of entities. */
+@Tag("cpu")
 final class SimulatedEntitiesTest {
     private static final SimulatedCluster<Entities<Stock>> CLUSTER =
             SimulatedCluster.of(Stock.machine()).nodes(3).groups(1).lasting(Duration.ofSeconds(4));

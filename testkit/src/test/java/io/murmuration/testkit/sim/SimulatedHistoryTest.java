@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class SimulatedHistoryTest {
     private static final int SEEDS = 60;
     private static final int KEYS = 2;
-    /** Runs with many callers are left to the witness checker. */
-    private static final SearchChecker.Limits LIMITS = new SearchChecker.Limits(20_000, Duration.ofSeconds(10));
+    /** Runs with many callers are left to the witness checker. Only the visits limit the search, not the time. */
+    private static final SearchChecker.Limits LIMITS = new SearchChecker.Limits(20_000, Duration.ofDays(1));
 
     @TempDir
     Path folder;

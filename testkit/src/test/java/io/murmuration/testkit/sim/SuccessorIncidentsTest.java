@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Few runs with all faults have a restore or a recovery, so these runs ask for one. */
 @Tag("extended")
+@Tag("cpu")
 final class SuccessorIncidentsTest {
     private static final int SEEDS = 30;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("cpu")
 class UnevaluatedChecksTest {
     record Buy(String item, boolean mails) implements Command<Void> {}
 

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,7 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * count means that the model has changed.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("cpu")
 final class FenceSpecificationIT {
     /** An entry is committed and on all nodes; the leader may add another, and a second term may begin. */
     private static final Model COMMITTED = Model.of("Fence.cfg");
@@ -36,6 +40,8 @@ final class FenceSpecificationIT {
     private static final Model FIGURE_8 =
             COMMITTED_NO_CRASH.with("Start", "\"figure 8\"").with("MaxTerm", 4);
 
+    private static final long LARGE_STATES = 50_000;
+
     @TempDir
     private Path folder;
 
@@ -50,7 +56,7 @@ final class FenceSpecificationIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("bounds")
     void invariantsHoldWithTheFence(String bounds, Model model, long states) {
-        Tlc.Outcome outcome = model.check(folder);
+        Tlc.Outcome outcome = model.check(folder, states >= LARGE_STATES);
 
         assertThat(outcome.held()).as(outcome.output()).isTrue();
         assertThat(outcome.distinct()).as(bounds).isEqualTo(states);

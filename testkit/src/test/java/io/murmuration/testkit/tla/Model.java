@@ -19,8 +19,8 @@ record Model(String configuration) {
 
     private static final String MODULE = "Fence.tla";
 
-    /** The timeout of one run, with allowance for a busy machine. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(8);
+    /** The processor time that one run may use. */
+    private static final Duration CPU_TIME_MAX = Duration.ofMinutes(8);
 
     /** The configuration in this file. */
     static Model of(String file) {
@@ -49,10 +49,15 @@ record Model(String configuration) {
 
     /** Runs TLC, which writes only to the given directory. */
     Tlc.Outcome check(Path folder) {
+        return check(folder, false);
+    }
+
+    /** The same, with a JVM that suits a long run if the model is large. */
+    Tlc.Outcome check(Path folder, boolean large) {
         try {
             Files.copy(SOURCES.resolve(MODULE), folder.resolve(MODULE));
             Files.writeString(folder.resolve("Model.cfg"), configuration);
-            return Tlc.check(folder, MODULE, "Model.cfg", TIMEOUT);
+            return Tlc.check(folder, MODULE, "Model.cfg", CPU_TIME_MAX, large);
         } catch (IOException e) {
             throw new UncheckedIOException("The model cannot be written to " + folder + ".", e);
         }

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.tla;
 
+import io.murmuration.testkit.ComputingProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -8,15 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tlc2.TLC;
 
 /**
- * Runs TLC, the TLA+ model checker, in a separate JVM, because it keeps static state and may exit the process. Uses two
- * workers and at most 768 MiB of heap.
+ * Runs TLC, the TLA+ model checker, in a separate JVM, because it keeps static state and may exit the process. Uses at
+ * most 768 MiB of heap, and one worker, so that the first violation and its trace do not depend on scheduling.
  */
 final class Tlc {
     private static final Pattern DISTINCT =
@@ -44,19 +44,22 @@ final class Tlc {
      * @param folder the directory that holds the module and in which TLC may write
      * @param module the module's name
      * @param configuration the name of its configuration
-     * @param within the timeout
+     * @param within the limit of its processor time
+     * @param large whether the run is long enough for C2 to save more time than it takes
      */
-    static Outcome check(Path folder, String module, String configuration, Duration within) {
+    static Outcome check(Path folder, String module, String configuration, Duration within, boolean large) {
         Path out = folder.resolve(configuration + ".out");
         List<String> command = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx768m",
-                "-XX:+UseParallelGC",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=" + (large ? 4 : 1),
+                "-Djava.io.tmpdir=" + folder,
                 "-cp",
                 jar().toString(),
                 TLC.class.getName(),
                 "-workers",
-                "2",
+                "1",
                 "-deadlock",
                 "-metadir",
                 folder.resolve(configuration + ".states").toString(),
@@ -70,9 +73,9 @@ final class Tlc {
                     .redirectOutput(out.toFile())
                     .start();
             try {
-                if (!process.waitFor(within.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (!ComputingProcess.endsWithin(process, within)) {
                     throw new IllegalStateException("TLC has not ended within " + within.toSeconds()
-                            + " s. It printed:\n" + Files.readString(out));
+                            + " s of processor time. It printed:\n" + Files.readString(out));
                 }
             } finally {
                 process.destroyForcibly();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The simulator itself, and the group in it. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("cpu")
 final class SimulationTest {
     @Test
     @Tag("extended")
