@@ -31,7 +31,7 @@ final class Mutants {
         all.addAll(SlowDiskMutants.splitVotes());
         all.addAll(SlowDiskMutants.shutdowns());
         all.addAll(SlowDiskMutants.lateCommits());
-        all.addAll(SimulatorMutants.falseAlarms());
+        all.addAll(SimulatorMutants.wrongVerdicts());
         all.addAll(PrefixMutants.dropping());
         all.addAll(PrefixMutants.installing());
         all.addAll(PrefixMutants.recovery());

@@ -2,11 +2,11 @@ package io.murmuration.testkit.mutants;
 
 import java.util.List;
 
-/** Bugs in the simulator and its checkers, which make a correct run fail. */
+/** Bugs in the simulator and its checkers, which make a correct run fail or a faulty one pass. */
 final class SimulatorMutants {
     private SimulatorMutants() {}
 
-    static List<Mutant> falseAlarms() {
+    static List<Mutant> wrongVerdicts() {
         return List.of(
                 Mutant.of("last calls precede a stop", "simulator", "a correct unknown outcome fails the run")
                         .patch("testkit/sim/random/RecoveryChecker.java", "&& !node.isAboutToStop()", "")
@@ -26,6 +26,14 @@ final class SimulatorMutants {
                                 "index -> false")
                         .caughtByUnitTest("io.murmuration.testkit.sim.random.CheckersTest"
                                 + "#commitRecordDoesNotCoverAnEntryThatOnlyThePreviousProcessApplied"),
+                Mutant.of("a new leader gets no grace", "simulator", "its limit for keys fails the idle check")
+                        .patch("testkit/sim/random/IdleGroupChecker.java", "checker.term(any()) > term", "false")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.random.IdleGroupCheckerTest"
+                                + "#aFewNewLeadersMayEachLogALimitForKeys"),
+                Mutant.of("the idle check allows any leaders", "simulator", "endless elections pass")
+                        .patch("testkit/sim/random/IdleGroupChecker.java", "++newLeaders > NEW_LEADERS_MAX", "false")
+                        .caughtByUnitTest(
+                                "io.murmuration.testkit.sim.random.IdleGroupCheckerTest#endlessElectionsFailTheCheck"),
                 Mutant.of("snapshot read twice", "simulator", "a fault between the two reads fails the run")
                         .patch(
                                 "testkit/sim/node/SimReplicaActors.java",

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a healthy group that no client calls: it delivers its effects, fires its timers, keeps its log time running
- * while it has timers, and otherwise writes nothing. Not thread-safe.
+ * while it has timers, settles on a leader, and otherwise writes nothing. Not thread-safe.
  */
 final class IdleGroupChecker {
     /** Longer than the largest gap that the log may have, but too costly for every run. */
@@ -24,6 +24,9 @@ final class IdleGroupChecker {
 
     private static final long SHORT_WATCH = 2 * FaultProfile.SECOND;
     private static final double LONG_CHANCE = 0.2;
+
+    /** Leadership may pass through each higher priority, and one of those elections may have to be repeated. */
+    private static final int NEW_LEADERS_MAX = 3;
 
     private final Simulation simulation;
     private final SimEngine engine;
@@ -85,6 +88,7 @@ final class IdleGroupChecker {
         long idleSince = engine.now();
         long entries = 0;
         long term = checker.term(any());
+        int newLeaders = 0;
         for (long end = engine.now() + nanos; engine.now() < end; ) {
             boolean timers = checker.nextDue(any()) != Long.MAX_VALUE;
             if (timers
@@ -95,6 +99,10 @@ final class IdleGroupChecker {
             // A new leader may know more of the members' disks, and then logs another limit for keys.
             if (checker.term(any()) > term) {
                 term = checker.term(any());
+                if (++newLeaders > NEW_LEADERS_MAX) {
+                    throw Invariant.IDLE_LOG.violatedBy("The group has elected " + newLeaders
+                            + " leaders without any fault or call, the last one in term " + term + ".");
+                }
                 idleSince = engine.now();
             }
             // Surplus ticks may still be on their way.
