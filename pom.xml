@@ -156,6 +156,8 @@
     <!-- C1 only: in a JVM that runs for a minute or two, C2 takes more processor time than it saves. -->
     <test.jit.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit.c1>
     <test.jit>${test.jit.c1}</test.jit>
+    <!-- .ci/run uses this instead for the *Test classes with the tag "cpu". -->
+    <test.jit.cpu>${test.jit.c1}</test.jit.cpu>
     <!-- How many JVMs run a module's *Test classes. The modules that all others wait for use more than one. -->
     <test.unit.forks>1</test.unit.forks>
     <test.unit.seconds>900</test.unit.seconds>
@@ -938,9 +940,8 @@
       <properties>
         <test.tags>slow</test.tags>
         <staging.phase>pre-integration-test</staging.phase>
-        <!-- The seed search takes about 25 minutes on two slow cores, which is also long enough for C2. -->
+        <!-- The seed search takes about 25 minutes on two slow cores. -->
         <test.unit.seconds>4800</test.unit.seconds>
-        <test.jit/>
       </properties>
     </profile>
     <profile>

@@ -55,8 +55,9 @@ run_lanes() {
     local tier=$1 files status=0
     files=$(cat)
     # These tests may get no processor for minutes, so only the timeout of their JVM applies.
-    in_background 19 run_lane cpu 2 -Djunit.jupiter.execution.timeout.mode=disabled -Dtest.unit.seconds=4800
-    in_background 4 run_lane parallel 2 "-Dtest.jit=\${test.jit.c1}"
+    in_background 19 run_lane cpu 1 -Djunit.jupiter.execution.timeout.mode=disabled -Dtest.unit.seconds=4800 \
+        "-Dtest.jit=\${test.jit.cpu}"
+    in_background 4 run_lane parallel 2
     run_lane serial 1 || status=1
     await_background || status=1
     run_lane alone 1 || status=1

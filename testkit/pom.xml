@@ -16,6 +16,8 @@
 
   <properties>
     <test.unit.forks>2</test.unit.forks>
+    <!-- The seed search runs long enough for C2. Its profile is flat, so less inlining warms it up sooner. -->
+    <test.jit.cpu>-XX:FreqInlineSize=60 -XX:InlineSmallCode=1000 -Xms1g -Xmx1g -Xmn600m</test.jit.cpu>
   </properties>
 
   <dependencies>

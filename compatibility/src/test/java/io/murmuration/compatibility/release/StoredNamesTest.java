@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
  * gate would let them be renamed or moved. A new name fails too, until it is listed.
  */
 @Tag("extended")
+@Tag("cpu")
 final class StoredNamesTest {
     private static final Path PINNED = Path.of("src/test/stored-names.txt");
     private static final Pattern CLASS_NAME = Pattern.compile("io\\.murmuration(\\.[a-z]+)*\\.[A-Z][\\w$]*");

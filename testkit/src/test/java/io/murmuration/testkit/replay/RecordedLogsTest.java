@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every way to apply a recorded log gives the results of the release that wrote it. See {@link Recordings}. */
 @Tag("extended")
+@Tag("cpu")
 final class RecordedLogsTest {
     private static final Map<String, Scenario> SCENARIOS = new TreeMap<>();
 

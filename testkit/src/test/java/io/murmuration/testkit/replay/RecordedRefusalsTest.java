@@ -38,6 +38,7 @@ import org.slf4j.helpers.MessageFormatter;
  * warns, and what stays pending. It shows what a release does, which need not be desirable. See {@link Recordings}.
  */
 @Tag("extended")
+@Tag("cpu")
 @SuppressWarnings("UnnecessaryLambda") // short names keep the tables readable
 final class RecordedRefusalsTest {
     private static final Predicate<Application> ANY = application -> true;
