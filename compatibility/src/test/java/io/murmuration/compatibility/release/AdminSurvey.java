@@ -103,6 +103,10 @@ final class AdminSurvey {
                 .until(
                         () -> get("groups/blocked/timers").toString(),
                         page -> page.contains("PARKED") && page.contains("SET_ASIDE"));
+        join(service.ask(new Card.Remind("ann", "distant", Duration.ofDays(1))));
+        for (String command : List.of("timers", "effects", "verify")) {
+            survey.repeat(() -> survey.tool(command + " --service=" + Card.SERVICE, 0, "--url=" + ports.urls()));
+        }
         maintain();
         survey.repeat(this::report);
         unblock();
@@ -172,7 +176,7 @@ final class AdminSurvey {
         survey.request("admin 400", 400, request("drain", "{'unknown':1}"));
         survey.request("admin 401", 401, Requests.post(ports.url("n1"), "/murmuration/drain", ""));
         survey.request("admin 409", 409, request("groups/blocked/timers/discard", "{'id':'none'}"));
-        survey.tool("snapshot", 2, "--url=" + ports.url("n1"), "--group=none");
+        survey.tool("snapshot", 2, url(), "--group=none");
         survey.tool("ok-to-stop", 2, "none", "--url=" + ports.urls());
     }
 
@@ -184,7 +188,7 @@ final class AdminSurvey {
         post("undrain", "");
         post(CARDS + "/transfer", "{'to':'n1'}");
         onGroup(Card.GROUP, "drain");
-        survey.tool("drain --cancel", 0, "--url=" + ports.url("n1"));
+        survey.tool("drain --cancel", 0, url());
 
         String n3 = "{'replicas':true,'node':'n3'}";
         JsonSurvey.eventually().until(() -> get(SERVICE).path("balanced").asBoolean());
@@ -232,27 +236,32 @@ final class AdminSurvey {
         post(CARDS + "/delete", "");
     }
 
-    private void onGroup(String group, String command, String... arguments) {
-        Stream<String> target = Stream.of("--url=" + ports.url("n1"), "--group=" + group);
+    /** The option that sends a command to n1. */
+    String url() {
+        return "--url=" + ports.url("n1");
+    }
+
+    void onGroup(String group, String command, String... arguments) {
+        Stream<String> target = Stream.of(url(), "--group=" + group);
         survey.tool(command, 0, Stream.concat(target, Stream.of(arguments)).toArray());
     }
 
-    private JsonNode get(String path) {
+    JsonNode get(String path) {
         return survey.request(nameOf("GET", path), 200, request(path, null));
     }
 
-    private JsonNode post(String path, String body) {
+    JsonNode post(String path, String body) {
         return survey.request(nameOf("POST", path), 200, request(path, body));
     }
 
     /** The name of a route's document, for a path below {@code /murmuration/}. */
     static String nameOf(String method, String path) {
         return "admin " + method + " /"
-                + path.replaceFirst("\\?.*", "").replaceFirst("^(group|service)s/[^/]+", "$1s/{$1}");
+                + path.replaceFirst("\\?.*", "").replaceFirst("^(group|service|feed|store)s/[^/]+", "$1s/{$1}");
     }
 
     /** A GET if the body is null. Single quotes in the body stand for double ones. */
-    private HttpRequest.Builder request(String path, String body) {
+    HttpRequest.Builder request(String path, String body) {
         URI api = ports.url("n1").resolve("/murmuration/");
         return (body == null ? Requests.get(api, path) : Requests.post(api, path, body.replace('\'', '"')))
                 .header("Authorization", "Bearer " + ServerProcess.ADMIN_TOKEN);

@@ -3,6 +3,8 @@ package io.murmuration.compatibility.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.http.HttpApi;
+import io.murmuration.http.HttpServer;
+import io.murmuration.projection.Projection;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -11,6 +13,8 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiField;
 import japicmp.output.stdout.StdoutOutputGenerator;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +23,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javassist.ClassPool;
 import javassist.CtClass;
+import javassist.bytecode.Descriptor;
+import javassist.bytecode.MethodInfo;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,19 +70,18 @@ final class ApiCompatibilityTest {
         keepsEveryListedClass(release);
     }
 
+    /** The first method is from 0.3.0. 0.4.0 has added the others, in an older type and in a new module. */
     @Test
-    void reportsAChangedSignatureOfTheHttpApi(@TempDir Path directory) throws Exception {
-        Path classes = directory.resolve("classes");
-        CtClass server = currentClasses().get("io.murmuration.http.HttpServer");
-        server.getDeclaredMethod("uri").getMethodInfo().setDescriptor("()Ljava/net/URL;");
-        Path http = CURRENT.get(CurrentBuild.modules().indexOf(Release.locationOf(HttpApi.class)));
-        Zip.extract(http, classes);
-        server.writeFile(classes.toString());
+    void reportsChangedSignatures(@TempDir Path directory) throws Exception {
         List<Path> changed = new ArrayList<>(CURRENT);
-        changed.set(changed.indexOf(http), jar(classes, directory.resolve("changed.jar")));
+        changeSignature(HttpServer.class, "uri", changed, directory);
+        changeSignature(HttpApi.class, "feedWithState", changed, directory);
+        changeSignature(Projection.class, "rebuild", changed, directory);
 
         assertThat(incompatibilities(gated(Release.NEWEST, changed)))
-                .contains("io.murmuration.http.HttpServer", "uri()");
+                .contains("io.murmuration.http.HttpServer", "uri()")
+                .contains("io.murmuration.http.HttpApi", "feedWithState(")
+                .contains("io.murmuration.projection.Projection", "rebuild()");
     }
 
     @ParameterizedTest
@@ -97,9 +102,22 @@ final class ApiCompatibilityTest {
         Path old = compile(before, directory.resolve("before"));
         Path changed = compile(after, directory.resolve("after"));
 
-        String report = incompatibilities(compare(old, List.of(changed)));
+        String report = incompatibilities(compare(old, List.of(changed), List.of()));
 
         assertThat(report.isEmpty()).as(report).isEqualTo(compatible);
+    }
+
+    /** Replaces the type's jar with a copy in which the method has another return type. */
+    private static void changeSignature(Class<?> type, String method, List<Path> jars, Path directory)
+            throws Exception {
+        CtClass changed = currentClasses().get(type.getName());
+        MethodInfo info = changed.getDeclaredMethod(method).getMethodInfo();
+        info.setDescriptor(Descriptor.changeReturnType("java.net.URL", info.getDescriptor()));
+        int module = CurrentBuild.modules().indexOf(Release.locationOf(type));
+        jars.set(module, Files.copy(jars.get(module), directory.resolve(method + ".jar")));
+        try (FileSystem jar = FileSystems.newFileSystem(jars.get(module))) {
+            Files.write(jar.getPath(type.getName().replace('.', '/') + ".class"), changed.toBytecode());
+        }
     }
 
     private static ClassPool currentClasses() throws Exception {
@@ -112,15 +130,15 @@ final class ApiCompatibilityTest {
 
     private static List<JApiClass> gated(Release release, List<Path> current) throws Exception {
         PublicApi api = PublicApi.of(release);
-        return compare(release.jar(), current).stream()
+        return compare(release.jar(), current, Release.libraries()).stream()
                 .filter(type -> api.covers(type.getFullyQualifiedName()))
                 .toList();
     }
 
-    private static List<JApiClass> compare(Path old, List<Path> current) {
+    private static List<JApiClass> compare(Path old, List<Path> current, List<String> libraries) {
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
-        options.getClassPathEntries().addAll(Release.libraries());
+        options.getClassPathEntries().addAll(libraries);
         return new JarArchiveComparator(options)
                 .compare(
                         List.of(new JApiCmpArchive(old.toFile(), "released")),

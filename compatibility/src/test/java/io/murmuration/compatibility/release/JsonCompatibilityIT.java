@@ -6,9 +6,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,26 +19,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * JSON documents keep the fields, and their types, that each release printed. {@code -Dreleased-json.write} records
- * those of each release that has none yet.
+ * those of the newest release, if it has none yet.
  */
 @Tag("parallel")
 final class JsonCompatibilityIT {
     private static final String LIBRARIES = "json.txt";
     private static final String EXAMPLES = "json-examples.txt";
-    private static final Set<Release> RELEASES = EnumSet.range(Release.V0_3_0, Release.NEWEST);
 
     @TempDir
     static Path directory;
 
     @BeforeAll
     static void writeOnRequest() throws Exception {
-        for (Release release : RELEASES) {
-            for (String file : List.of(LIBRARIES, EXAMPLES)) {
-                if (System.getProperty("released-json.write") != null && !Files.exists(release.recording(file))) {
-                    Files.write(
-                            release.recording(file),
-                            survey(release.classPath(), file, new JsonFields()).lines());
-                }
+        for (String file : List.of(LIBRARIES, EXAMPLES)) {
+            Path recording = Release.NEWEST.recording(file);
+            if (System.getProperty("released-json.write") != null && !Files.exists(recording)) {
+                Files.write(
+                        recording,
+                        survey(Release.NEWEST.classPath(), file, new JsonFields())
+                                .lines());
             }
         }
     }
@@ -49,28 +45,30 @@ final class JsonCompatibilityIT {
     @Test
     @Tag("extended")
     void keepsTheFieldsOfEveryRelease() throws Exception {
-        assertThat(breaks(CurrentBuild.classPath(), LIBRARIES, RELEASES)).isEmpty();
+        assertKeepsTheFields(LIBRARIES);
     }
 
     @Test
     @Tag("slow")
     void keepsTheFieldsOfTheBankAndTheBenchmark() throws Exception {
-        assertThat(breaks(CurrentBuild.classPath(), EXAMPLES, RELEASES)).isEmpty();
+        assertKeepsTheFields(EXAMPLES);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {LIBRARIES, EXAMPLES})
     @Tag("slow")
     void recordsWhatTheNewestReleasePrints(String file) throws Exception {
-        assertThat(breaks(Release.NEWEST.classPath(), file, Release.newest())).isEmpty();
+        JsonFields recorded = recorded(file, Release.NEWEST);
+
+        assertThat(survey(Release.NEWEST.classPath(), file, recorded).missing(recorded.qualified()))
+                .isEmpty();
     }
 
     @OnNewestRelease
     @Tag("extended")
     void recordsEveryCommandThatPrintsJson(Release release) throws Exception {
-        Set<String> documents =
-                new TreeSet<>(recorded(LIBRARIES, List.of(release)).names());
-        documents.addAll(recorded(EXAMPLES, List.of(release)).names());
+        Set<String> documents = new TreeSet<>(recorded(LIBRARIES, release).names());
+        documents.addAll(recorded(EXAMPLES, release).names());
         Stream<String> commands =
                 CommandSyntax.of(release.sources(), release.modules(), List.of(release.jar())).elements().stream()
                         .filter(element -> element.endsWith(" --json"))
@@ -93,7 +91,7 @@ final class JsonCompatibilityIT {
 
         assertThat(routes)
                 .contains("admin GET /nodes")
-                .isSubsetOf(recorded(LIBRARIES, List.of(release)).names());
+                .isSubsetOf(recorded(LIBRARIES, release).names());
     }
 
     @Test
@@ -117,23 +115,24 @@ final class JsonCompatibilityIT {
                         changed.toString(),
                         file.toString()));
 
-        assertThat(breaks(changed + File.pathSeparator + CurrentBuild.classPath(), LIBRARIES, RELEASES))
+        // Without expected fields, the survey does not wait for the missing one.
+        JsonFields seen = survey(changed + File.pathSeparator + CurrentBuild.classPath(), LIBRARIES, new JsonFields());
+
+        assertThat(seen.qualified()).contains("admin GET /groups/{group}: .size integer");
+        assertThat(seen.missing(Expectations.of(LIBRARIES).required()))
                 .contains(
                         "admin GET /groups/{group}: .logBytes integer",
                         "murmuration status: .nodes[].groups[].logBytes integer");
     }
 
-    private static List<String> breaks(String classPath, String file, Collection<Release> releases) throws Exception {
-        JsonFields released = recorded(file, releases);
-        return survey(classPath, file, released).breaks(released, released.names());
+    /** One survey of this build serves for the records of all releases. */
+    private static void assertKeepsTheFields(String file) throws Exception {
+        Expectations expected = Expectations.of(file);
+        expected.check(survey(CurrentBuild.classPath(), file, JsonFields.parseQualified(expected.required()))::missing);
     }
 
-    private static JsonFields recorded(String file, Collection<Release> releases) throws IOException {
-        List<String> lines = new ArrayList<>();
-        for (Release release : releases) {
-            lines.addAll(release.recorded(file));
-        }
-        return JsonFields.parse(lines);
+    private static JsonFields recorded(String file, Release release) throws IOException {
+        return JsonFields.parse(release.recorded(file));
     }
 
     private static JsonFields survey(String classPath, String file, JsonFields expected) throws Exception {

@@ -24,11 +24,6 @@ final class JsonFields {
     private static final Pattern OPTIONAL_TEXT =
             Pattern.compile(".*\\.(why|change|failure|problem|about|views\\[]\\.error)");
 
-    /** Released values that were wrong, with the right ones. A request's schema must allow a number for a long. */
-    private static final Map<String, String> CORRECTED = Map.of(
-            ".components.schemas.Echo.properties.values.$ref \"#/components/schemas/Values\"",
-            ".components.schemas.Echo.properties.values.$ref \"#/components/schemas/ValuesInput\"");
-
     private static final Pattern NODE_NAME = Pattern.compile("n\\d");
 
     private final Map<String, Set<String>> documents = new TreeMap<>();
@@ -57,6 +52,26 @@ final class JsonFields {
         return lines;
     }
 
+    /** Reads what {@link #qualified} has returned. */
+    static JsonFields parseQualified(List<String> fields) {
+        return parse(fields.stream()
+                .flatMap(field -> field.replaceFirst(": ", "\n  ").lines())
+                .toList());
+    }
+
+    /** Each field as {@code DOCUMENT: FIELD}. */
+    List<String> qualified() {
+        List<String> qualified = new ArrayList<>();
+        documents.forEach((name, fields) -> fields.forEach(field -> qualified.add(name + ": " + field)));
+        return qualified;
+    }
+
+    /** Those of the {@link #qualified} fields that are missing here, or have another type. */
+    List<String> missing(List<String> qualified) {
+        JsonFields expected = parseQualified(qualified);
+        return breaks(expected, expected.names());
+    }
+
     Set<String> names() {
         return documents.keySet();
     }
@@ -72,9 +87,7 @@ final class JsonFields {
         for (String name : names) {
             Set<String> fields = documents.getOrDefault(name, Set.of());
             released.documents.getOrDefault(name, Set.of()).stream()
-                    .filter(field -> !fields.contains(field)
-                            && !fields.contains(CORRECTED.getOrDefault(field, field))
-                            && !isImplied(field, fields))
+                    .filter(field -> !fields.contains(field) && !isImplied(field, fields))
                     .forEach(field -> breaks.add(name + ": " + field));
         }
         return breaks;
@@ -90,11 +103,12 @@ final class JsonFields {
             case "array" -> "[";
             default -> "";
         };
-        return fields.stream()
-                .anyMatch(other -> !other.equals(field)
-                        && !other.startsWith(". ")
-                        && other.startsWith(path)
-                        && continuations.indexOf(other.charAt(path.length())) >= 0);
+        return !continuations.isEmpty()
+                && fields.stream()
+                        .anyMatch(other -> !other.equals(field)
+                                && !other.startsWith(". ")
+                                && other.startsWith(path)
+                                && continuations.indexOf(other.charAt(path.length())) >= 0);
     }
 
     private static void collect(String path, JsonNode value, Set<String> fields) {

@@ -57,9 +57,10 @@ final class JsonSurvey {
         OfflineSurvey offline = new OfflineSurvey(survey);
         offline.run(Path.of(files[2]));
         new HttpApiSurvey(survey).run(cluster.node("n1"));
+        new DataSurvey(survey, admin).run(cluster.node("n1"));
         admin.run();
         join(cluster.node("n1").stop());
-        offline.readEntries(Path.of("n1"), AdminSurvey.BLOCKED);
+        offline.readStoppedNode(Path.of("n1"));
         survey.finish(files[1]);
     }
 
@@ -118,18 +119,28 @@ final class JsonSurvey {
                 .toArray(String[]::new);
         StringWriter out = new StringWriter();
         eventually().untilAsserted(() -> {
-            // It has the handlers that print errors as JSON.
-            Method line = program.getDeclaredMethod("line");
-            line.setAccessible(true);
             StringWriter err = new StringWriter();
             out.getBuffer().setLength(0);
-            int code = ((CommandLine) line.invoke(null))
-                    .setOut(new PrintWriter(out))
-                    .setErr(new PrintWriter(err))
-                    .execute(words);
+            int code = execute(program, out, err, words);
             assertThat(code).as("%s: %s%s", List.of(words), out, err).isEqualTo(exitCode);
         });
         return out.toString();
+    }
+
+    static int execute(Class<?> program, StringWriter out, StringWriter err, String... words)
+            throws ReflectiveOperationException {
+        // It has the handlers that print errors as JSON.
+        Method line = program.getDeclaredMethod("line");
+        line.setAccessible(true);
+        return ((CommandLine) line.invoke(null))
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(words);
+    }
+
+    /** Adds a status or an exit code by its value, so that a {@link Correction} can change it. */
+    void addCode(String name, int code) {
+        add(name, JSON.createObjectNode().put("code", code));
     }
 
     JsonNode add(String name, JsonNode document) {

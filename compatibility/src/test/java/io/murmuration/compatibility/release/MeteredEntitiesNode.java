@@ -30,12 +30,13 @@ import javax.net.ssl.TrustManagerFactory;
 
 /**
  * A node beside the {@link MeteredNodes} that uses what has had series of its own since 0.3.0: entities on disk,
- * backups, certificates, and the observations of calls and HTTP requests.
+ * backups, certificates, and the observations of calls and HTTP requests. Since 0.4.0, it also has a feed, a projection
+ * and an index that is being built.
  */
 record MeteredEntitiesNode(HttpClient https, URI management) {
     private static final String ALIAS = "metered";
 
-    static MeteredEntitiesNode start(MeterRegistry registry) throws Exception {
+    static MeteredEntitiesNode start(MeterRegistry registry, Release release) throws Exception {
         SSLContext tls = createCertificate();
         List<Integer> ports = FreePorts.take(2);
         String options = "--addresses n3=127.0.0.1:%d -Dpekko.management.http.port=%d".formatted(ports.toArray())
@@ -56,6 +57,10 @@ record MeteredEntitiesNode(HttpClient https, URI management) {
         CardsRecording.call(CardsRecording.serve(node, cards), "key", "{}");
         join(cards.admin().snapshot(FixtureNode.TIMEOUT));
         cards.admin().backupStored(Instant.now());
+        if (release.isAtLeast(Release.V0_4_0)) {
+            SurveyedShelves.start(node, "n3");
+            SurveyedShelves.project(SurveyedShelves.restartWithIndex(node, "n3"), "lagging");
+        }
         return new MeteredEntitiesNode(
                 HttpClient.newBuilder().sslContext(tls).build(), URI.create("https://127.0.0.1:" + ports.get(1)));
     }

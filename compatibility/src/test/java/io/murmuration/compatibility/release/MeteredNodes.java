@@ -40,16 +40,17 @@ public final class MeteredNodes {
     private MeteredNodes() {}
 
     /**
-     * The ports: remoting of n1 and n2, management of n1 and n2, and the one that lists Micrometer's meters. If
-     * {@code true} follows, a {@link MeteredEntitiesNode} runs too, and the last port has its metrics at {@code /n3}.
+     * The ports: remoting of n1 and n2, management of n1 and n2, and the one that lists Micrometer's meters. The
+     * {@link Release} follows. Since 0.3.0, the last port also has a {@link MeteredEntitiesNode} at {@code /n3}.
      */
     public static void main(String[] ports) throws Exception {
         FixtureWriter.haltOnFailure();
         MeterRegistry registry = new SimpleMeterRegistry();
         Replica<Long> orders = start(1, ports, registry);
         start(2, ports, registry);
+        Release release = Release.valueOf(ports[5]);
         Supplier<String> third =
-                Boolean.parseBoolean(ports[5]) ? MeteredEntitiesNode.start(registry)::scrape : () -> "";
+                release.isAtLeast(Release.V0_3_0) ? MeteredEntitiesNode.start(registry, release)::scrape : () -> "";
         orders.ask("key", new Place("item"), TIMEOUT)
                 // A follower that has applied nothing yet would take no snapshot.
                 .thenCompose(placed -> orders.readIndexed(count -> count, TIMEOUT))

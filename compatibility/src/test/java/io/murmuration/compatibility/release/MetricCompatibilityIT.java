@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("parallel")
 final class MetricCompatibilityIT {
-    private static final Pattern SAMPLE = Pattern.compile("(?m)^(murmuration\\w+)\\{(.*)} ");
+    private static final Pattern SAMPLE = Pattern.compile("(?m)^((?:murmuration|process_resident)\\w+)(\\{.*}|) ");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"[^\"]*\"");
     private static final Pattern DOCUMENTED = Pattern.compile("(?m)^\\| `(murmuration_\\w+)` \\|");
 
@@ -43,10 +43,8 @@ final class MetricCompatibilityIT {
     @Test
     @Tag("extended")
     void exportsTheMetricsOfEveryRelease() throws Exception {
-        List<String> released = new ArrayList<>();
-        for (Release release : Release.values()) {
-            released.addAll(release.recorded("metrics.txt"));
-        }
+        Expectations expected = Expectations.of("metrics.txt");
+        List<String> released = expected.required();
         assertThat(released)
                 .contains(
                         "murmuration.asks counter [node, outcome]",
@@ -54,6 +52,7 @@ final class MetricCompatibilityIT {
 
         awaitExported(CurrentBuild.classPath(), Release.NEWEST, released);
 
+        expected.check(this::missing);
         List<String> unknown = List.of("murmuration_unknown [node]", "murmuration.asks counter [node]");
         assertThat(missing(unknown)).isEqualTo(unknown);
     }
@@ -80,7 +79,7 @@ final class MetricCompatibilityIT {
     }
 
     private void awaitExported(String classPath, Release release, List<String> expected) throws IOException {
-        List<String> arguments = Stream.<Object>concat(ports.stream(), Stream.of(release.isAtLeast(Release.V0_3_0)))
+        List<String> arguments = Stream.<Object>concat(ports.stream(), Stream.of(release.name()))
                 .map(String::valueOf)
                 .toList();
         try (ServerProcess nodes = new ServerProcess(classPath, directory, MeteredNodes.class, arguments)) {
@@ -100,7 +99,11 @@ final class MetricCompatibilityIT {
     }
 
     private List<String> missing(Collection<String> expected) {
-        return expected.stream().filter(line -> !exported.contains(line)).toList();
+        // Only Linux reports the resident memory.
+        return expected.stream()
+                .filter(line -> !exported.contains(line))
+                .filter(line -> OS.LINUX.isCurrentOs() || !line.startsWith("process_resident"))
+                .toList();
     }
 
     private static Stream<String> scrape(int port, String path) throws IOException {

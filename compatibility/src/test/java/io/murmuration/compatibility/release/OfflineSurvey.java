@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.tool.MurmurationCommand;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -32,10 +33,25 @@ record OfflineSurvey(JsonSurvey survey) {
         restore(entities.resolve(ServicesWriter.BACKUPS));
         recover(entities);
         tear(data.resolve("n1"));
+        assertThat(survey.tool("journal inspect", 0, data.resolve("n1")).path("tornTail"))
+                .isNotEmpty();
         corrupt(data.resolve("n2"));
     }
 
-    void readEntries(Path node, String group) {
+    /** Reads what the surveyed build has written itself, and then makes its journal lose its end. */
+    void readStoppedNode(Path node) throws Exception {
+        readEntries(node, AdminSurvey.BLOCKED);
+        readRecords(node, DataSurvey.PLAIN);
+        String group = "--group=" + AdminSurvey.BLOCKED;
+        String[] dump = {"journal", "dump", node.toString(), group, "--class-path=."};
+        survey.addCode(
+                "exit of journal dump --class-path",
+                JsonSurvey.execute(MurmurationCommand.class, new StringWriter(), new StringWriter(), dump));
+        tear(node);
+        survey.tool("recover --accept-loss", 1, "--data-dir=" + node, group, "--confirm=" + AdminSurvey.BLOCKED);
+    }
+
+    private void readEntries(Path node, String group) {
         lines("journal dump", node, "--json", "--group", group);
         lines("journal export", node, "--group", group);
     }
@@ -75,8 +91,8 @@ record OfflineSurvey(JsonSurvey survey) {
         survey.tool("recover --service=" + Card.SERVICE, 0, directory, "--lost=n2,n3", "--confirm", Card.SERVICE);
     }
 
-    /** Clears the end of the last write of a node that has crashed. */
-    private void tear(Path node) throws IOException {
+    /** Clears the end of the last write of a node. */
+    private static void tear(Path node) throws IOException {
         try (Stream<Path> files = Files.list(node.resolve("journal"))) {
             for (Path segment : files.sorted(Comparator.reverseOrder()).toList()) {
                 byte[] bytes = Files.readAllBytes(segment);
@@ -92,7 +108,6 @@ record OfflineSurvey(JsonSurvey survey) {
                 }
             }
         }
-        assertThat(survey.tool("journal inspect", 0, node).path("tornTail")).isNotEmpty();
     }
 
     private void corrupt(Path node) throws IOException {

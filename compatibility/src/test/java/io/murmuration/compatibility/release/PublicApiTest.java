@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Timeout;
 final class PublicApiTest {
     /** Any other package of a library counts as API, so a new one fails this test until it is listed or named here. */
     private static final Pattern INTERNAL = Pattern.compile("io\\.murmuration\\.("
-            + "(actor|codec|core|pekko|rocksdb|http\\.json|spring\\.settings)" // with their subpackages
+            + "(actor|codec|core|data|pekko|rocksdb|security)" // with their subpackages
+            + "|(http\\.json|machine\\.internal|spring\\.settings)" // likewise
             + "|(bootstrap|persistence|sharding|testkit\\.sim|tool)\\.[a-z]+" // only the subpackages
             + ")\\..+");
 

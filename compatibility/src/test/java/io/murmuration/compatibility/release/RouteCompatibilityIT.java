@@ -17,10 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -48,11 +46,16 @@ final class RouteCompatibilityIT {
                     + nodeOptions("inventory", "inventory"),
             "com.example.inventory.Main" + nodeOptions("starter", "inventory"));
 
-    private static final List<String> PROGRAMS = Stream.concat(
+    private static final List<String> PROGRAMS_OF_0_3_0 = Stream.concat(
                     PROGRAMS_OF_0_2_0.stream(),
                     Stream.of(
                             "io.murmuration.examples.locks.Main" + nodeOptions("locks", "murmuration"),
                             "io.murmuration.examples.wallets.Main node" + nodeOptions("wallets", "murmuration")))
+            .toList();
+
+    private static final List<String> PROGRAMS = Stream.concat(
+                    PROGRAMS_OF_0_3_0.stream(),
+                    Stream.of("io.murmuration.examples.shop.Main node" + nodeOptions("shop", "murmuration")))
             .toList();
 
     private final HttpClient http =
@@ -65,15 +68,12 @@ final class RouteCompatibilityIT {
     @Test
     @Tag("extended")
     void servesTheRoutesOfEveryRelease() throws Exception {
-        Set<String> routes = new LinkedHashSet<>();
-        for (Release release : Release.values()) {
-            routes.addAll(release.recorded("routes.txt"));
-        }
-        assertThat(routes).contains("management GET /metrics 200", "bank GET /total 200");
+        Expectations routes = Expectations.of("routes.txt");
+        assertThat(routes.required()).contains("management GET /metrics 200", "bank GET /total 200");
 
         try (ServerProcess servers = start(CurrentBuild.classPath(), PROGRAMS)) {
             servers.awaitListening(List.of(ports.get("warehouse")));
-            assertServes(servers, List.copyOf(routes));
+            assertServes(servers, routes);
         }
     }
 
@@ -87,22 +87,23 @@ final class RouteCompatibilityIT {
         List<String> programs = switch (release) {
             case V0_1_0 -> List.of(BANK_UP);
             case V0_2_0 -> PROGRAMS_OF_0_2_0;
+            case V0_3_0 -> PROGRAMS_OF_0_3_0;
             default -> PROGRAMS;
         };
 
         try (ServerProcess servers = start(classPath, programs)) {
-            assertServes(servers, release.recorded("routes.txt"));
+            assertServes(servers, Expectations.uncorrected(release.recorded("routes.txt")));
         }
     }
 
-    private void assertServes(ServerProcess servers, List<String> lines) throws Exception {
-        List<Route> routes = lines.stream().map(Route::parse).toList();
+    private void assertServes(ServerProcess servers, Expectations expected) throws Exception {
+        List<Route> routes = expected.required().stream().map(Route::parse).toList();
         servers.awaitListening(routes.stream()
                 .map(route -> ports.get(route.server()))
                 .distinct()
                 .toList());
 
-        assertThat(missing(routes)).as("released routes that are not served").isEmpty();
+        expected.check(lines -> missing(lines.stream().map(Route::parse).toList()));
         assertThat(routes)
                 .as("routes whose recorded response does not tell them from an unknown path")
                 .noneMatch(route -> missing(List.of(route.withUnknownPath())).isEmpty());
