@@ -63,7 +63,7 @@ final class AccountsScript {
     /** The name of the group, or those of the shards by number. */
     static List<String> groupsOf(GroupClient client) {
         return client instanceof ShardedService service
-                ? IntStream.range(0, Accounts.SHARDS)
+                ? IntStream.range(0, service.definition().shards())
                         .mapToObj(service.definition()::groupName)
                         .toList()
                 : List.of(client.group());

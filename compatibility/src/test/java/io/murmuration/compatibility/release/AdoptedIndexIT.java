@@ -23,11 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** A service of released entities gains an index, another kind, a table and answers where its data is. */
+/** A service of 0.3.0, which had only entities, gains an index, another kind, a table and answers in place. */
 @Tag("slow")
 @Tag("parallel")
 final class AdoptedIndexIT {
@@ -68,10 +67,9 @@ final class AdoptedIndexIT {
                 .handling(Card.Notice.class, Card::deliver);
     }
 
-    @ParameterizedTest
-    @MethodSource("io.murmuration.compatibility.release.ReleasedData#withEntities")
-    void theIndexListsTheReleasedEntities(Release release, @TempDir Path directory) throws Exception {
-        Path data = ReleasedData.extractEntities(release, directory);
+    @Test
+    void theIndexListsTheReleasedEntities(@TempDir Path directory) throws Exception {
+        Path data = ReleasedData.extractEntities(Release.V0_3_0, directory);
         try (FixtureCluster cluster =
                 new FixtureCluster(data, NAMES, name -> EntitiesWriter.options(EntitiesWriter.STORAGE.get(name)))) {
             GroupClient cards = cluster.onEach(node -> node.start(service())).get(0);

@@ -18,6 +18,9 @@ final class ReleasedData {
     /** Ends the name of the archive that {@link EntitiesWriter} fills. */
     private static final String ENTITIES = "-entities";
 
+    /** Ends the name of the archive that {@link TablesWriter} fills. */
+    private static final String TABLES = "-tables";
+
     private ReleasedData() {}
 
     /** The earlier releases that have timers, effects, idempotency keys, sharded services and backups. */
@@ -30,6 +33,15 @@ final class ReleasedData {
     /** The releases that have entities and the generated HTTP API. */
     static List<Release> withEntities() {
         return List.copyOf(EnumSet.range(Release.V0_3_0, Release.NEWEST));
+    }
+
+    static List<Release> earlierWithEntities() {
+        return Release.earlier().stream().filter(withEntities()::contains).toList();
+    }
+
+    /** The releases that have kinds, tables, answers, feeds and exports. */
+    static List<Release> withTables() {
+        return List.copyOf(EnumSet.range(Release.V0_4_0, Release.NEWEST));
     }
 
     static void extract(Release release, Path directory) throws IOException {
@@ -55,6 +67,12 @@ final class ReleasedData {
         return directory.resolve("entities");
     }
 
+    /** Returns the directory with the data of {@link TablesWriter}. */
+    static Path extractTables(Release release, Path directory) throws IOException {
+        extract(archive(release, TABLES), directory.resolve("tables"));
+        return directory.resolve("tables");
+    }
+
     /** Runs the writers of each archive that is missing. */
     static void recordMissing(Path scratch) throws Exception {
         for (Release release : Release.values()) {
@@ -66,10 +84,18 @@ final class ReleasedData {
                 }
                 Zip.create(data, archive(release, ""));
             }
-            if (withEntities().contains(release) && !Files.exists(archive(release, ENTITIES))) {
-                Path data = scratch.resolve(release.version() + ENTITIES);
-                run(release, scratch, EntitiesWriter.class, data);
-                Zip.create(data, archive(release, ENTITIES));
+        }
+        recordMissing(withEntities(), ENTITIES, EntitiesWriter.class, scratch);
+        recordMissing(withTables(), TABLES, TablesWriter.class, scratch);
+    }
+
+    private static void recordMissing(List<Release> releases, String suffix, Class<?> writer, Path scratch)
+            throws Exception {
+        for (Release release : releases) {
+            if (!Files.exists(archive(release, suffix))) {
+                Path data = scratch.resolve(release.version() + suffix);
+                run(release, scratch, writer, data);
+                Zip.create(data, archive(release, suffix));
             }
         }
     }

@@ -7,12 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.murmuration.GroupClient;
-import io.murmuration.Murmuration;
-import io.murmuration.Replica;
-import io.murmuration.StateComparison;
 import io.murmuration.Status;
 import io.murmuration.core.model.FeatureLevel;
 import java.io.IOException;
@@ -20,7 +15,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,9 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("extended")
 @Tag("parallel")
 final class ReleasedEntitiesIT {
-    private static final String RELEASES = "io.murmuration.compatibility.release.ReleasedData#withEntities";
-    private static final Map<String, String> OTHER_STORAGE = Map.of("n1", "heap", "n2", "disk", "n3", "disk");
-    private static final String FETCHED = "the snapshots that replicas fetched instead of reading their own";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
@@ -52,28 +43,29 @@ final class ReleasedEntitiesIT {
         requireFinished(data, data, EntitiesWriter.STORAGE);
     }
 
+    /** {@link ReleasedTablesIT} converts those of the newest release. */
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource("io.murmuration.compatibility.release.ReleasedData#earlierWithEntities")
     @Tag("slow")
     void convertsTheTablesBetweenHeapAndDisk(Release release) throws Exception {
         Path data = ReleasedData.extractEntities(release, directory);
 
-        requireFinished(data, data, OTHER_STORAGE);
+        requireFinished(data, data, ReopenedCluster.OTHER_STORAGE);
     }
 
     @ParameterizedTest
-    @MethodSource(RELEASES)
+    @MethodSource("io.murmuration.compatibility.release.ReleasedData#withEntities")
     @Tag("slow")
     void finishesTheWorkInTheBackups(Release release) throws Exception {
         Path backups = ReleasedData.extractEntities(release, directory).resolve(ServicesWriter.BACKUPS);
         requireFinishedAfterRestore(backups, backups);
     }
 
-    @ParameterizedTest
-    @MethodSource(RELEASES)
+    /** Only 0.3.0 keeps pending work outside its tables. {@link ReleasedTablesIT} exports the later releases. */
+    @Test
     @Tag("slow")
-    void finishesTheWorkAfterAnExportAndImportOfTheBackups(Release release) throws Exception {
-        Path backups = ReleasedData.extractEntities(release, directory).resolve(ServicesWriter.BACKUPS);
+    void finishesTheWorkAfterAnExportAndImportOfTheBackups() throws Exception {
+        Path backups = ReleasedData.extractEntities(Release.V0_3_0, directory).resolve(ServicesWriter.BACKUPS);
         Path imported = Files.createDirectory(directory.resolve("imported"));
         Path export = directory.resolve("export");
         String definition = "--definition=" + Card.class.getName() + ".machine";
@@ -86,16 +78,7 @@ final class ReleasedEntitiesIT {
 
     private void requireFinishedAfterRestore(Path backups, Path recordings) throws Exception {
         Path data = Files.createDirectory(directory.resolve("restored"));
-
-        for (String node : NAMES) {
-            murmuration(
-                    "restore",
-                    backups.resolve(Card.GROUP + ".backup"),
-                    backups.resolve(Card.SERVICE),
-                    "--data-dir=" + data.resolve(node),
-                    "--node=" + node,
-                    "--members=" + String.join(",", NAMES));
-        }
+        ReopenedCluster.restore(data, backups.resolve(Card.GROUP + ".backup"), backups.resolve(Card.SERVICE));
 
         requireFinished(data, recordings, EntitiesWriter.STORAGE);
     }
@@ -108,14 +91,12 @@ final class ReleasedEntitiesIT {
 
         assertThatThrownBy(() -> requireFinished(data, data, EntitiesWriter.STORAGE))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContaining(FETCHED);
+                .hasMessageContaining(ReopenedCluster.FETCHED);
     }
 
     private static void requireFinished(Path data, Path recordings, Map<String, String> storage) throws IOException {
-        try (FixtureCluster cluster = new FixtureCluster(data, NAMES, name -> options(storage.get(name)))) {
-            MeterRegistry meters = new SimpleMeterRegistry();
-            NAMES.forEach(name ->
-                    Murmuration.get(cluster.node(name).system()).metrics().bindTo(meters));
+        try (ReopenedCluster reopened = new ReopenedCluster(data, storage)) {
+            FixtureCluster cluster = reopened.nodes;
             List<GroupClient> groups = cluster.onEach(node -> node.start(Card.group(Card::deliver)));
             List<GroupClient> services = cluster.onEach(node -> node.start(Card.service(NAMES.size(), Card::deliver)));
             awaitIdle(cluster);
@@ -126,28 +107,8 @@ final class ReleasedEntitiesIT {
                 requireRetriesToMatch(CardsRecording.serve(cluster.node("n2"), clients.get(1)), recorded);
                 clients.forEach(client -> requireCards(CardsRecording.cardsOf(client), recorded));
             }
-            for (Replica<?> replica :
-                    Murmuration.get(cluster.node("n1").system()).replicas()) {
-                StateComparison replicas = join(replica.admin().verify(TIMEOUT));
-                assertThat(replicas.differing())
-                        .as("the diverged replicas of %s", replica.group())
-                        .isEmpty();
-                assertThat(replicas.unanswered()).isEmpty();
-            }
-            assertThat(meters.get("murmuration.snapshots")
-                            .tag("result", "received")
-                            .meters())
-                    .as(FETCHED)
-                    .map(meter -> meter.measure().iterator().next().getValue())
-                    .containsExactly(0.0, 0.0, 0.0);
+            reopened.requireIntact();
         }
-    }
-
-    /** No group may start anew in place of one that cannot be read, and no follower may fall behind a snapshot. */
-    private static List<String> options(String storage) {
-        List<String> options = new ArrayList<>(EntitiesWriter.options(storage));
-        options.addAll(List.of("-Dmurmuration.bootstrap-mode=never", "-Dmurmuration.tail-bytes-max=1MiB"));
-        return options;
     }
 
     private static void awaitIdle(FixtureCluster cluster) {
