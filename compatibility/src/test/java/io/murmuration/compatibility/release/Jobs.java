@@ -27,7 +27,7 @@ record Jobs(TreePMap<Long, Finish> done) {
     static final int SHARDS = 3;
 
     /** How long timers and effects are pending. */
-    private static final Duration DELAY = Duration.ofSeconds(1);
+    static final Duration DELAY = Duration.ofSeconds(1);
 
     enum Step {
         START,

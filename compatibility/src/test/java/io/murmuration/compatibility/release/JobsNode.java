@@ -18,16 +18,18 @@ import java.util.stream.Stream;
 
 /**
  * A child JVM that runs {@link Jobs} as one group and as a sharded service. It uses only the API of 0.2.0, so it runs
- * on any build since. With the system property {@link #ENTITIES}, it also runs {@link EntityJobs}.
+ * on any build since. With the system property {@link #ENTITIES}, it also runs {@link EntityJobs}, and with
+ * {@link #TABLES} {@link TableJobs}.
  */
 @SuppressWarnings("deprecation") // also runs on the releases
 record JobsNode(Murmuration murmuration, List<Target> targets, ShardedService service) {
     static final String ENTITIES = "jobs.entities";
+    static final String TABLES = "jobs.tables";
 
     /** Separates the parts of an answer: one for each replica on this node. */
     static final String SEPARATOR = " | ";
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** A group or service that runs jobs. */
     interface Target {
@@ -61,6 +63,9 @@ record JobsNode(Murmuration murmuration, List<Target> targets, ShardedService se
             if (Boolean.getBoolean(ENTITIES)) {
                 targets.addAll(EntityJobs.startOn(node));
             }
+            if (Boolean.getBoolean(TABLES)) {
+                targets.add(TableJobs.startOn(node));
+            }
             JobsNode jobs = new JobsNode(Murmuration.get(node.system()), targets, service);
             JvmChild.serve(request -> jobs.answer(request.split(" ", -1)).thenApply(String::valueOf));
             JvmChild.ready("");
@@ -71,6 +76,8 @@ record JobsNode(Murmuration murmuration, List<Target> targets, ShardedService se
         return switch (words[0]) {
             case "start" -> target(words[1]).start(Integer.parseInt(words[2]));
             case "done" -> target(words[1]).done(Jobs.Step.valueOf(words[2]));
+            case "events" ->
+                ((TableJobs) target(TableJobs.SERVICE)).events(List.of(words).subList(1, words.length));
             case "findings" ->
                 onEachReplica(replica -> replica.explain()
                         .thenApply(explanation -> explanation.findings().stream()

@@ -4,6 +4,7 @@ import static io.murmuration.compatibility.release.FixtureNode.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.testkit.jvm.FreePorts;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
@@ -71,7 +72,7 @@ final class QuotedKeyUpgradeIT {
                 start(false, "n3");
                 payAndRetry("n3", 5);
                 start(true, "n1", "n2", "n3");
-                payAndRetry("n1", 6);
+                payAndRetry("n1", FeatureLevel.LATEST);
                 for (int key = -20; key < 0; key++) {
                     Payment payment = new Payment(0, key, true);
                     var other = CompletableFuture.supplyAsync(() -> post("c-new", payment.respelled()));

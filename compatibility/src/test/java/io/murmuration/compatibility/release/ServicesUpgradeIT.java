@@ -4,6 +4,7 @@ import static io.murmuration.compatibility.release.FixtureNode.NAMES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.murmuration.Feed;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
@@ -11,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,14 +38,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * JVMs of a release are upgraded under load. One is rolled back and upgraded again, and after the activation one is
  * killed. They run groups and sharded services whose commands have idempotency keys, set timers, emit effects and send
- * commands.
+ * commands. Since 0.4.0, they also write indexed rows, await answers and publish events. If the release has this
+ * build's feature level, there is nothing to activate, and the other steps are the same.
  */
 @Tag("extended")
 @Tag("parallel")
 final class ServicesUpgradeIT {
     private static final Duration LONG = FixtureNode.TIMEOUT;
     private static final int IN_FLIGHT_MAX = 64;
+    private static final Pattern EVENT = Pattern.compile("(\\d+) (\\S+) ([A-Z]+) (\\d+)");
 
+    /** The full load would starve a starting JVM, and each job that is added meanwhile must be checked. */
+    private static final int TICKS_PER_JOB_IN_RESTART = 8;
+
+    private final AtomicInteger ticks = new AtomicInteger();
     private final AtomicInteger lastJob = new AtomicInteger();
 
     /** The reply to each acknowledged request. */
@@ -62,6 +71,12 @@ final class ServicesUpgradeIT {
     private int placementGroups = 1;
     private final List<String> jvmOptions = new ArrayList<>();
 
+    /** Where a consumer of {@link TableJobs} continues in each shard, on nodes of either build. */
+    private final List<String> offsets = new ArrayList<>(Collections.nCopies(TableJobs.SHARDS, Feed.START));
+
+    /** The jobs in the events that it has read. */
+    private final Map<Jobs.Step, List<Integer>> consumed = new EnumMap<>(Jobs.Step.class);
+
     @OnNewestRelease
     void appliesEverythingExactlyOnce(Release release) throws Exception {
         run(release, false);
@@ -77,9 +92,15 @@ final class ServicesUpgradeIT {
     private void run(Release release, boolean withEntities) throws Exception {
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         try (JvmCluster cluster = JvmCluster.create()) {
+            // A killed JVM leaves RocksDB's native library in its temporary directory.
+            jvmOptions.add("-Djava.io.tmpdir=" + Files.createDirectory(cluster.folder("temporary")));
+            if (release.isAtLeast(Release.V0_4_0)) {
+                jvmOptions.add("-D" + JobsNode.TABLES + "=true");
+                targets.add(TableJobs.SERVICE);
+                jobGroups += TableJobs.SHARDS;
+                placementGroups++;
+            }
             if (withEntities) {
-                // A killed JVM leaves RocksDB's native library in its temporary directory.
-                jvmOptions.add("-Djava.io.tmpdir=" + Files.createDirectory(cluster.folder("temporary")));
                 jvmOptions.add("-D" + JobsNode.ENTITIES + "=true");
                 targets.addAll(List.of(EntityJobs.GROUP, EntityJobs.SERVICE));
                 jobGroups += 1 + EntityJobs.SHARDS;
@@ -114,6 +135,7 @@ final class ServicesUpgradeIT {
     @ParameterizedTest
     @MethodSource(ReleasedData.EARLIER_WITH_SERVICES)
     @Tag("slow")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void upgradesEarlierReleases(Release release) throws Exception {
         run(release, release.isAtLeast(Release.V0_3_0));
     }
@@ -178,7 +200,8 @@ final class ServicesUpgradeIT {
     }
 
     private void startJob() {
-        if (!room.tryAcquire(targets.size())) {
+        boolean skips = serving.size() < NAMES.size() && ticks.incrementAndGet() % TICKS_PER_JOB_IN_RESTART != 0;
+        if (skips || !room.tryAcquire(targets.size())) {
             return;
         }
         int job = lastJob.incrementAndGet();
@@ -205,12 +228,25 @@ final class ServicesUpgradeIT {
 
     private void replace(JvmNode node, Consumer<JvmNode> stop, String classPath) {
         awaitWorkOn(node);
+        consumeOn(node);
         serving.remove(node);
         stop.accept(node);
         node.awaitExit(LONG);
         requireNothingUnreadable(node);
         node.classPath(classPath).start();
         serve(node);
+    }
+
+    private void consumeOn(JvmNode node) {
+        if (targets.contains(TableJobs.SERVICE)) {
+            EVENT.matcher(succeed(node, "events " + String.join(" ", offsets)))
+                    .results()
+                    .forEach(event -> {
+                        offsets.set(Integer.parseInt(event.group(1)), event.group(2));
+                        consumed.computeIfAbsent(Jobs.Step.valueOf(event.group(3)), step -> new ArrayList<>())
+                                .add(Integer.valueOf(event.group(4)));
+                    });
+        }
     }
 
     private void serve(JvmNode node) {
@@ -260,6 +296,13 @@ final class ServicesUpgradeIT {
                         .containsExactlyInAnyOrderElementsOf(
                                 step == Jobs.Step.SENT && target.equals(Jobs.GROUP) ? List.of() : jobs);
             }
+        }
+        if (targets.contains(TableJobs.SERVICE)) {
+            consumeOn(nodes.get(2));
+            assertThat(consumed)
+                    .as("the jobs in the feed")
+                    .containsOnlyKeys(Jobs.Step.values())
+                    .allSatisfy((step, published) -> assertThat(published).containsExactlyInAnyOrderElementsOf(jobs));
         }
     }
 
