@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** A short run. The report and the logs stay in {@code target/chaos}. */
 @Tag("slow")
+@Tag("alone")
 final class ChaosIT {
     /** It ends after one round instead of a time, so that a slow machine meets every fault too. */
     @Test

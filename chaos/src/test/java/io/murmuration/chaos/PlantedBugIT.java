@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The ordinary schedule and workload find each planted bug. */
 @Tag("slow")
+@Tag("alone")
 final class PlantedBugIT {
     @ParameterizedTest
     @CsvSource({
