@@ -601,7 +601,10 @@
             <!-- The internal packages. -->
             <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.codec:io.murmuration.codec.*:io.murmuration.core.*:io.murmuration.machine.internal:io.murmuration.pekko:io.murmuration.security:io.murmuration.persistence.*:io.murmuration.tool.*:io.murmuration.spring.settings:io.murmuration.sharding.*:io.murmuration.testkit.sim.*</excludePackageNames>
             <quiet>true</quiet>
-            <additionalJOption>-J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC</additionalJOption>
+            <additionalJOptions>
+              <option>-J-XX:TieredStopAtLevel=1</option>
+              <option>-J-XX:+UseSerialGC</option>
+            </additionalJOptions>
             <notimestamp>true</notimestamp>
             <detectOfflineLinks>false</detectOfflineLinks>
             <detectJavaApiLink>false</detectJavaApiLink>
