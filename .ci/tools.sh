@@ -87,7 +87,6 @@ install_test_tools() {
     has chromium chromedriver || install_packages chromium chromium-driver fonts-dejavu-core
     has nginx || [[ -x "$tools/nginx/usr/sbin/nginx" ]] || unpack "$tools/nginx" nginx ./usr/sbin
     PATH=$PATH:$tools/nginx/usr/sbin
-    install_python
     # The compatibility tests compile the releases from the history.
     [[ "$(git rev-parse --is-shallow-repository)" == false ]] || git fetch --quiet --unshallow
 }

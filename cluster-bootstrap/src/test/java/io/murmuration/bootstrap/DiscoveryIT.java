@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes in child JVMs that know no address but their own. */
-@Tag("extended")
+@Tag("slow")
 final class DiscoveryIT {
     /** Shortens Pekko's waits, which would otherwise take up most of the test. */
     static final List<String> QUICK = List.of(
@@ -97,7 +97,6 @@ final class DiscoveryIT {
     }
 
     @Test
-    @Tag("slow")
     void contactPointsWithTlsFindAMajorityAfterAFullRestartAtNewAddresses() throws Exception {
         List<Integer> ports = FreePorts.take(10);
         TestAuthority authority = new TestAuthority("tally");
@@ -136,7 +135,6 @@ final class DiscoveryIT {
 
     /** The API server is a mock. The nodes read its address from variables that Kubernetes does not define. */
     @Test
-    @Tag("slow")
     void theKubernetesApiListsThePodsToProbe() throws Exception {
         List<Integer> ports = FreePorts.take(2);
         TestAuthority.Identity identity = new TestAuthority("kubernetes").issue(directory, "api");

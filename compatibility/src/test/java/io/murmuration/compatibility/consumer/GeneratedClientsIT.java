@@ -36,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
  * and keep paying while the leader is killed.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("slow")
+@Tag("parallel")
 final class GeneratedClientsIT {
     private static final Duration WAIT = Duration.ofMinutes(5);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -63,7 +65,6 @@ final class GeneratedClientsIT {
     }
 
     @Test
-    @Tag("extended")
     void python() throws Exception {
         String sample = Files.readString(Path.of("src/test/clients/caller.py")).split("# sample retry \\w+\n", -1)[1];
         assertThat(Path.of("../docs/guide/http-clients.md")).content().contains(sample);
@@ -77,7 +78,6 @@ final class GeneratedClientsIT {
 
     /** Without modules, so that the client's one dependency can come from Debian's package. */
     @Test
-    @Tag("slow")
     void go() throws Exception {
         require("env", "GO111MODULE=off", "go", "list", "gopkg.in/validator.v2");
         generate("go", "go/src/generated");
@@ -89,7 +89,6 @@ final class GeneratedClientsIT {
     }
 
     @Test
-    @Tag("slow")
     void java() throws Exception {
         generate("java", "generated");
         Files.copy(

@@ -57,6 +57,17 @@ class LedgerSimulationTest {
     @Test
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void losesNoMoneyWhateverFails() {
+        search(1, SEEDS / 5);
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(value = 3, unit = TimeUnit.MINUTES)
+    void losesNoMoneyInTheRemainingSeeds() {
+        search(SEEDS / 5 + 1, SEEDS);
+    }
+
+    private static void search(long first, long last) {
         SimulatedCluster<Ledger> bank = SimulatedCluster.of(Ledger.machine())
                 .nodes(5)
                 .lasting(Duration.ofSeconds(5))
@@ -64,13 +75,13 @@ class LedgerSimulationTest {
                 .always("no balance is negative", LedgerSimulationTest::owesNothing);
         long answered = 0;
         long unknown = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = first; seed <= last; seed++) {
             Report report = bank.seed(seed).run((random, caller) -> LedgerPropertyTest.next(random, random.nextLong()));
             answered += report.answered();
             unknown += report.unknown();
         }
 
-        assertThat(answered).isGreaterThan(10 * SEEDS);
+        assertThat(answered).isGreaterThan(10 * (last - first + 1));
         assertThat(unknown).isPositive();
     }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("extended")
+@Tag("slow")
 final class DemoIT {
     @Test
     void everyWalletSurvivesAFailoverALostDiskAndARestore(@TempDir Path directory) throws Exception {
