@@ -160,6 +160,7 @@
     <test.jit.cpu>${test.jit.c1}</test.jit.cpu>
     <!-- How many JVMs run a module's *Test classes. The modules that all others wait for use more than one. -->
     <test.unit.forks>1</test.unit.forks>
+    <test.unit.timeout>60 s</test.unit.timeout>
     <test.unit.seconds>900</test.unit.seconds>
     <test.it.forks>1</test.it.forks>
     <!-- Separates the temporary files of the Maven processes that .ci/run starts side by side. -->
@@ -539,7 +540,7 @@
             <!-- A backstop for a test that ignores its own timeout. -->
             <forkedProcessTimeoutInSeconds>${test.unit.seconds}</forkedProcessTimeoutInSeconds>
             <properties>
-              <configurationParameters>junit.jupiter.execution.timeout.default = 60 s</configurationParameters>
+              <configurationParameters>junit.jupiter.execution.timeout.default = ${test.unit.timeout}</configurationParameters>
             </properties>
           </configuration>
         </plugin>

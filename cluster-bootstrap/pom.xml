@@ -15,8 +15,7 @@
   <name>Murmuration: a node as a process</name>
 
   <properties>
-    <!-- Most of these tests wait for a node. -->
-    <test.unit.forks>3</test.unit.forks>
+    <test.unit.forks>2</test.unit.forks>
   </properties>
 
   <dependencies>
