@@ -59,13 +59,8 @@ final class LostDisk {
      * @throws InterruptedException if the thread is interrupted
      */
     void run() throws InterruptedException {
-        String leader = Books.awaitLeader(fleet.urls(), LEADER_WITHIN)
-                .orElse(fleet.nodes().get(0).id());
-        List<String> followers = fleet.nodes().stream()
-                .map(NodeSpec::id)
-                .filter(id -> !id.equals(leader))
-                .toList();
-        String lost = followers.get(followers.size() - 1);
+        List<String> all = leaderFirst();
+        String lost = all.get(all.size() - 1);
         fleet.kill(lost);
         fleet.wipe(lost);
         fleet.start(lost);
@@ -76,12 +71,11 @@ final class LostDisk {
         listener.holds(lost + " reports its lost disk and does not vote", refusal(lost, view));
 
         int minority = fleet.nodes().size() / 2;
-        List<String> stopped = Stream.concat(Stream.of(leader), followers.stream())
-                .limit(fleet.nodes().size() - 1L - minority)
-                .toList();
-        List<String> left = followers.stream()
-                .filter(id -> !id.equals(lost) && !stopped.contains(id))
-                .toList();
+        // The leader may have changed during the restart. If it survived, it would look as if it had just been elected.
+        List<String> voters =
+                leaderFirst().stream().filter(id -> !id.equals(lost)).toList();
+        List<String> stopped = voters.subList(0, voters.size() - minority);
+        List<String> left = voters.subList(stopped.size(), voters.size());
         stopped.forEach(fleet::kill);
         listener.say("Killed " + String.join(" and ", stopped) + ": a leader needs " + (minority + 1) + " votes of "
                 + fleet.nodes().size() + ", and only " + String.join(" and ", left) + " can vote.");
@@ -94,6 +88,13 @@ final class LostDisk {
         listener.holds(
                 "with " + String.join(" and ", stopped) + " back, " + next.orElse("nobody") + " is the leader",
                 next.isPresent() ? List.of() : List.of("No leader within " + LEADER_WITHIN.toSeconds() + " s."));
+    }
+
+    private List<String> leaderFirst() throws InterruptedException {
+        Optional<String> leader = Books.awaitLeader(fleet.urls(), LEADER_WITHIN);
+        return Stream.concat(leader.stream(), fleet.nodes().stream().map(NodeSpec::id))
+                .distinct()
+                .toList();
     }
 
     private @Nullable NodeView awaitWaiting(String lost) throws InterruptedException {

@@ -19,6 +19,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,15 +33,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LostDiskIT {
     private static final Duration WITHIN = Duration.ofSeconds(30);
+    private static final String TOKEN = UUID.randomUUID().toString();
 
     private final List<String> said = new ArrayList<>();
     private final List<String> held = new ArrayList<>();
     private final List<String> failed = new ArrayList<>();
 
+    private Runnable afterTheWipe = () -> {};
+
     private final LostDisk.Listener listener = new LostDisk.Listener() {
         @Override
         public void say(String what) {
             said.add(what);
+            if (said.size() == 1) {
+                afterTheWipe.run();
+            }
         }
 
         @Override
@@ -52,6 +61,8 @@ class LostDiskIT {
     void wipedNodeDoesNotVoteAndItsCallersLearnWhy(@TempDir Path dir) throws Exception {
         try (Fleet fleet = FleetFixture.open(dir, 3);
                 BankClient all = new BankClient(fleet.urls(), Duration.ofSeconds(2))) {
+            fleet.setEnvironment(Map.of("MURMURATION_ADMIN_TOKEN", TOKEN));
+            afterTheWipe = () -> changeTheLeader(fleet);
             FleetFixture.startAll(fleet);
             assertThat(all.send(Call.open("alice"), WITHIN)).isInstanceOf(Reply.Answered.class);
             assertThatThrownBy(() -> fleet.wipe("n1"))
@@ -63,7 +74,7 @@ class LostDiskIT {
             assertThat(failed).isEmpty();
             assertThat(held).hasSize(3);
             assertThat(said).anyMatch(line -> line.contains("says: The group knows"));
-            NodeSpec lost = waiting(fleet);
+            NodeSpec lost = inRole(fleet, "waiting");
             callersLearnWhy(lost);
             assertThat(health(lost, "alive")).as("a restart would not help").isEqualTo(200);
             assertThat(health(lost, "ready")).as("it serves no reads").isEqualTo(500);
@@ -72,10 +83,27 @@ class LostDiskIT {
         }
     }
 
-    private static NodeSpec waiting(Fleet fleet) {
+    /** As a busy machine may do. The demo must not take the new leader for one that the wiped node has elected. */
+    private static void changeTheLeader(Fleet fleet) {
+        NodeSpec follower =
+                await().atMost(WITHIN).ignoreExceptions().until(() -> inRole(fleet, "follower"), Objects::nonNull);
+        URI url = URI.create(
+                "http://" + follower.host() + ":" + follower.managementPort() + "/murmuration/groups/bank/transfer");
+        HttpRequest request = HttpRequest.newBuilder(url)
+                .headers("Authorization", "Bearer " + TOKEN, "Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"to\": \"" + follower.id() + "\"}"))
+                .build();
+        HttpClient http = HttpClient.newHttpClient();
+        await().atMost(WITHIN)
+                .until(() -> http.send(request, HttpResponse.BodyHandlers.discarding())
+                                .statusCode()
+                        == 200);
+    }
+
+    private static NodeSpec inRole(Fleet fleet, String role) {
         return fleet.nodes().stream()
                 .filter(node -> NodeView.of(node.url(), WITHIN)
-                        .filter(view -> view.role().equals("waiting"))
+                        .filter(view -> view.role().equals(role))
                         .isPresent())
                 .findFirst()
                 .orElseThrow();
