@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("alone")
 final class LeadershipIT {
     private static final Duration LONG = TallyNodes.LONG;
     private static final Duration T = Duration.ofMillis(500);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("extended")
+@Tag("alone")
 final class SnapshotIT {
     private static final Duration LONG = TallyNodes.LONG;
     /** 8 MiB of state in chunks of 16 KiB, so that a download takes a while. */
