@@ -33,8 +33,14 @@ public final class FeatureLevel {
      */
     public static final int CHECKED_REPLAY = 6;
 
+    /**
+     * A timer or an effect's result whose fold fails is kept for a retry, and an answer never reaches a later entity
+     * with its sender's key. This level is not released, so its rules may still change.
+     */
+    public static final int KEPT_WORK = 7;
+
     /** The highest level that this build supports. */
-    public static final int LATEST = CHECKED_REPLAY;
+    public static final int LATEST = KEPT_WORK;
 
     private FeatureLevel() {}
 }

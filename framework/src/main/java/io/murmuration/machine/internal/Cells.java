@@ -50,6 +50,9 @@ public interface Cells extends EntityTable {
         return false;
     }
 
+    /** In a dry run, has the leader log a warning about the current fold. It never affects a result. */
+    default void warn(String sentence) {}
+
     /** The size of the value that the last {@link #with} has stored, or 0. */
     default int writtenBytes() {
         return 0;
