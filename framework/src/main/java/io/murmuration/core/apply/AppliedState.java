@@ -32,7 +32,7 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
-import io.murmuration.machine.internal.EntityRows;
+import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityRefused;
@@ -654,7 +654,7 @@ public final class AppliedState<S> {
     /** Every shard of a service gets the migration, but only one has its entity. */
     private @Nullable Folded<S> migration(EntryId id, LogTime now, Encoded upgrade, Members next) {
         try {
-            Folded<S> folded = EntityRows.withoutRows(() -> folded(id, now, upgrade));
+            Folded<S> folded = folded(id, now, upgrade, false);
             if (allowsRows(next) || !EventLimits.publishes(folded.actions())) {
                 return folded;
             }
@@ -677,6 +677,18 @@ public final class AppliedState<S> {
 
     /** Runs a command's fold, and changes nothing. */
     private Folded<S> folded(EntryId id, LogTime now, Encoded encoded) {
+        return folded(id, now, encoded, true);
+    }
+
+    private Folded<S> folded(EntryId id, LogTime now, Encoded encoded, boolean usesRows) {
+        FoldRules rules = new FoldRules(
+                allowsRows(members),
+                usesRows,
+                members.featureLevel() >= FeatureLevel.KEPT_WORK || (standalone && !holdsTimers()));
+        RowTable table = RowTable.of(state);
+        if (table != null && !table.rules().equals(rules)) {
+            replaceTable(table.under(rules));
+        }
         Meta meta = now.meta(id.index(), id.term(), groupId, managed.version, members.featureLevel());
         Command<?> command = decode(encoded, meta);
         try {
@@ -694,7 +706,7 @@ public final class AppliedState<S> {
     private Applied<S, ?> applyAtLevel(Command<?> command, Meta meta) {
         Supplier<Applied<S, ?>> fold = () -> machine.apply(state, command, meta);
         Supplier<Applied<S, ?>> applied = holdsTimers() ? fold : () -> Keys.restricted(fold);
-        return allowsRows(members) ? applied.get() : EntityRows.withoutEntityIndices(applied);
+        return applied.get();
     }
 
     private Folded<S> admitted(ManagedState.Timer timer, Folded<S> folded) {

@@ -50,6 +50,11 @@ public interface Cells extends EntityTable {
         return false;
     }
 
+    /** The rules for a fold that has received this table. */
+    default FoldRules rules() {
+        return FoldRules.LATEST;
+    }
+
     /** In a dry run, has the leader log a warning about the current fold. It never affects a result. */
     default void warn(String sentence) {}
 

@@ -33,9 +33,6 @@ public final class EntityRows implements Rows {
     private static final int BYTES_MAX = 4 << 20;
     private static final int ROW_BYTES_MAX = 128 << 10;
 
-    private static final ThreadLocal<Boolean> BELOW_LEVEL = ThreadLocal.withInitial(() -> false);
-    private static final ThreadLocal<Boolean> ACTIVATING = ThreadLocal.withInitial(() -> false);
-
     private final Kinds kinds;
     private final Kind kind;
     private final String entity;
@@ -216,7 +213,7 @@ public final class EntityRows implements Rows {
     private <T> T guarded(Supplier<T> operation) {
         requireIntact();
         try {
-            if (ACTIVATING.get()) {
+            if (meta != null && !cells().rules().usesRows()) {
                 throw Refusals.ofInput("The command of a machine version uses rows, so it runs as a timer.", null);
             }
             return operation.get();
@@ -263,28 +260,11 @@ public final class EntityRows implements Rows {
         return writer;
     }
 
-    /** Runs a fold below feature level 6, where entities have no indices. Activating that level builds them. */
-    public static <T> T withoutEntityIndices(Supplier<T> fold) {
-        return with(BELOW_LEVEL, fold);
-    }
-
-    /** Runs the fold of an activation, which has no dry run to enforce the limits. Any use of rows refuses it. */
-    public static <T> T withoutRows(Supplier<T> fold) {
-        return with(ACTIVATING, fold);
-    }
-
-    private static <T> T with(ThreadLocal<Boolean> flag, Supplier<T> fold) {
-        flag.set(true);
-        try {
-            return fold.get();
-        } finally {
-            flag.set(false);
-        }
-    }
-
     /** Updates the indices of the entity, which is about to be replaced, or deleted if {@code next} is null. */
     public void reindexEntity(@Nullable Object next, int version) {
-        if (!kind.indices.isEmpty() && kind.entities.hasCatalogIn(version) && !BELOW_LEVEL.get()) {
+        if (!kind.indices.isEmpty()
+                && kind.entities.hasCatalogIn(version)
+                && cells().rules().indexesEntities()) {
             writer().reindex(kind.entities, cells().cell(CellKeys.entity(kind.name(), entity)), next);
         }
     }

@@ -10,6 +10,7 @@ import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.StoredRows;
 import io.murmuration.machine.internal.ValueCodec;
@@ -49,9 +50,10 @@ public final class RowTable implements Cells, StoredRows {
             Codec codec,
             boolean copiesInitial,
             @Nullable Backing backing,
-            @Nullable Consumer<String> guard) {
+            @Nullable Consumer<String> guard,
+            FoldRules rules) {
         Context(Codec codec, boolean copiesInitial, @Nullable Backing backing) {
-            this(codec, copiesInitial, backing, null);
+            this(codec, copiesInitial, backing, null, FoldRules.LATEST);
         }
     }
 
@@ -210,8 +212,19 @@ public final class RowTable implements Cells, StoredRows {
      * An equal table for dry runs. It passes each key to the guard before its entity is used, and so do its successors.
      */
     public RowTable guardedBy(Consumer<String> guard) {
-        Context guarded = new Context(context.codec(), context.copiesInitial(), context.backing(), guard);
+        Context guarded = new Context(context.codec(), context.copiesInitial(), context.backing(), guard, rules());
         return new RowTable(guarded, tree, size, rowBytes, footprint, index);
+    }
+
+    /** An equal table for folds under other rules. Its successors have them too. */
+    public RowTable under(FoldRules rules) {
+        Context next = new Context(context.codec(), context.copiesInitial(), context.backing(), context.guard(), rules);
+        return knowing(gaps, new RowTable(next, tree, size, rowBytes, footprint, index));
+    }
+
+    @Override
+    public FoldRules rules() {
+        return context.rules();
     }
 
     @Override
