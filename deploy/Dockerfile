@@ -23,7 +23,7 @@ ENV MALLOC_ARENA_MAX=2
 # The service's API, Pekko remoting and Pekko Management.
 EXPOSE 8081 17355 7626
 
-# 60% suits a memory limit of 2 GiB or more. docs/operations/container-memory.md has the formula.
+# 60% suits a memory limit of 2 GiB or more. docs/operations/memory.md has the formula.
 # The exec form makes the JVM process 1, so that SIGTERM shuts the node down gracefully.
 ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "-Dinventory.http.host=0.0.0.0", \
             "-jar", "/app/inventory.jar"]

@@ -48,7 +48,7 @@ final class SettingsReferenceTest {
 
             This page lists every key in the libraries' `reference.conf` files, with its default. Override a key in your
             `application.conf`. [Deployment](../operations/deployment.md) shows how to configure a node, and
-            [tuning](../operations/tuning.md) explains when to change the limits.
+            [memory](../operations/memory.md) and [tuning](../operations/tuning.md) explain when to change the limits.
 
             ## The settings that operators need
 

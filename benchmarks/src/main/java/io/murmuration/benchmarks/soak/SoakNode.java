@@ -103,7 +103,7 @@ final class SoakNode {
                 .sum();
     }
 
-    /** The formula of docs/operations/container-memory.md. */
+    /** The formula of docs/operations/memory.md. */
     private long containerLimit() {
         long heap = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                 .getVMOption("MaxHeapSize")
