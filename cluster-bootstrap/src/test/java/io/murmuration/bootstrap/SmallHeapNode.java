@@ -120,12 +120,19 @@ public final class SmallHeapNode {
         assertThat(refusals(0, 1_000, addsNothing)).isEmpty();
     }
 
+    /** The first groups to lower their limits end the shortage for a while, so another may need more keys. */
     private void useKeys() {
-        for (int from = 0; from < 400_000; from += 2_000) {
+        for (int from = 0;
+                from < 400_000 || (from < 1_200_000 && !explanation().contains("for lack of memory"));
+                from += 2_000) {
             assertThat(refusals(from, 2_000, n -> group(n).ask("key-" + n, new Later(""))))
                     .isEmpty();
         }
-        assertThat(group(0).explain().toCompletableFuture().join().toString()).contains("for lack of memory");
+        assertThat(explanation()).contains("for lack of memory");
+    }
+
+    private String explanation() {
+        return group(0).explain().toCompletableFuture().join().toString();
     }
 
     private void read(Load load) {
@@ -149,11 +156,7 @@ public final class SmallHeapNode {
         group(0).ask(new Spawn(0)).toCompletableFuture().join();
         Awaitility.await()
                 .atMost(Duration.ofMinutes(2))
-                .until(() -> group(0).explain()
-                        .toCompletableFuture()
-                        .join()
-                        .toString()
-                        .contains("does not fit in the heap"));
+                .until(() -> explanation().contains("does not fit in the heap"));
         assertThat(refusals(0, 100, n -> group(1).ask(new Hold(n, true)))).isEmpty();
     }
 
