@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.Group;
+import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedQuery;
@@ -59,9 +60,9 @@ final class FeedRowsTest {
     private static ActorSystem<Void> system;
     private static Codec codec;
 
-    private RowTable table = RowTable.empty(codec);
-    private final FeedRows feed = new FeedRows(
-            new FeedTable(() -> table, next -> table = next), MACHINE.options().publishing());
+    private final EntityStore store = new EntityStore(RowTable.empty(codec));
+    private final FeedRows feed =
+            new FeedRows(new FeedTable(store), MACHINE.options().publishing());
 
     @BeforeAll
     static void start() {
@@ -88,10 +89,11 @@ final class FeedRowsTest {
         feed.projections()
                 .apply(Projections.Change.REPORT.of(ProjectionRecord.absent("p").ownedBy("i/n")), 2, 5, 3);
         List<String> rows = new ArrayList<>();
-        table.changesAfter(
-                0,
-                row -> rows.add(HexFormat.of().formatHex(row.key()) + " "
-                        + HexFormat.of().formatHex(row.value())));
+        store.table()
+                .changesAfter(
+                        0,
+                        row -> rows.add(HexFormat.of().formatHex(row.key()) + " "
+                                + HexFormat.of().formatHex(row.value())));
 
         assertThat(feed.end() + " " + rows)
                 .isEqualTo("1-67f81b19647c0b8e [ff0a70 700a320a330a692f6e0a300a300a300a300a4e455645520a, ff0b 000000,"

@@ -1,6 +1,6 @@
 package io.murmuration.testkit;
 
-import io.murmuration.core.apply.SentCommands;
+import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Fold;

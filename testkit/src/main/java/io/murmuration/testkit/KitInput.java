@@ -1,7 +1,7 @@
 package io.murmuration.testkit;
 
 import io.murmuration.core.apply.LogTime;
-import io.murmuration.core.apply.SentCommands;
+import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.machine.Command;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

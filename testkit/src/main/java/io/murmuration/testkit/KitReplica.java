@@ -7,13 +7,13 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
-import io.murmuration.core.apply.SentCommands;
-import io.murmuration.core.apply.SentTooLarge;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.apply.leader.DeliveryLimits;
 import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.LeaderPort;
 import io.murmuration.core.apply.leader.LeaderTasks;
+import io.murmuration.core.apply.leader.SentCommands;
+import io.murmuration.core.apply.leader.SentTooLarge;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DryRun;
@@ -85,7 +85,8 @@ final class KitReplica<S> {
     KitReplica(StateMachine<S> folds, ValueTable values, LogTime start) {
         StateMachine<S> observed =
                 folds.observed((command, meta, before, result) -> folded = new Folded(command, meta, detached(result)));
-        blueprint = new Blueprint<>("test", SELF, observed, values, SETTINGS);
+        // The kit lists all pending work after each command. Rows would give the same results more slowly.
+        blueprint = new Blueprint<>("test", SELF, observed, values, SETTINGS).neverStored();
         sent = SentCommands.of(
                 folds,
                 effect -> folds.commands().stream().noneMatch(type -> type.isInstance(effect)),
@@ -211,11 +212,8 @@ final class KitReplica<S> {
                 new Snapshot.Session(SESSION, new UUID(0, 0), SELF.node(), 1, time.elapsedMillis(), List.of());
         EntryId last = index == 0 ? EntryId.NONE : new EntryId(index, TERM);
         Sessions.Table sessions = new Sessions.Table(List.of(session), List.of());
-        Machine<S> restored = Machine.restored(
+        return Machine.restored(
                 blueprint, new Image<>(last, MEMBERS, time, blueprint.shape(), 0, sessions, state, managed));
-        // The kit lists all pending work after each command. Rows would give the same results more slowly.
-        restored.appliedState().neverMoveToRows();
-        return restored;
     }
 
     /** Returns what the leader would log in place of the entry, or null. */

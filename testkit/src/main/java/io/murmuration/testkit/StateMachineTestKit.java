@@ -1,8 +1,8 @@
 package io.murmuration.testkit;
 
 import io.murmuration.core.apply.LogTime;
-import io.murmuration.core.apply.SentCommands;
-import io.murmuration.core.apply.SentTooLarge;
+import io.murmuration.core.apply.leader.SentCommands;
+import io.murmuration.core.apply.leader.SentTooLarge;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;

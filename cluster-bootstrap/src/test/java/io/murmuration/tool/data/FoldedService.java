@@ -93,7 +93,7 @@ final class FoldedService {
 
     void tick(int shard) {
         AppliedState<?> state = shards.get(shard);
-        while (state.timerOf(new Payload.Tick(), state.time()) != null) {
+        while (state.managed().timers.due(state.time().elapsedMillis(), 1) > 0) {
             fold(shard, new Payload.Tick());
         }
     }
@@ -181,7 +181,7 @@ final class FoldedService {
                 Image<?> image = Image.of(rows.head(), codec);
                 RowTable table = RowTable.empty(codec);
                 for (Row row = rows.next(); row != null; row = rows.next()) {
-                    table = table.repeat(new RowTable.Edit(row.key(), 0, row.value()), 0);
+                    table = table.applyEdit(new RowTable.Edit(row.key(), 0, row.value()), 0);
                 }
                 state.restore(
                         application.hasEntities()

@@ -13,9 +13,18 @@ import java.util.UUID;
  * @param shape the fingerprint of this node's reply encoding ({@link Codec#replyShape}); only Machines of the same
  *     shape are compared
  * @param id the group's id, from which {@link io.murmuration.machine.Meta#id()} is derived
+ * @param stored false for a state that is never stored or compared. It keeps no events, and does not move timers,
+ *     effects and keys from the heap into rows
  */
 public record Blueprint<S>(
-        String group, Peer self, StateMachine<S> machine, Codec codec, MachineSettings settings, long shape, UUID id) {
+        String group,
+        Peer self,
+        StateMachine<S> machine,
+        Codec codec,
+        MachineSettings settings,
+        long shape,
+        UUID id,
+        boolean stored) {
     private static final Peer NO_PEER = new Peer("", new UUID(0, 0));
 
     /** Checks that there is a shape. */
@@ -24,6 +33,18 @@ public record Blueprint<S>(
             throw new IllegalArgumentException(
                     "The reply shape of group " + group + " is 0, which is reserved. Use any other number.");
         }
+    }
+
+    /** Creates the blueprint of a replica. */
+    public Blueprint(
+            String group,
+            Peer self,
+            StateMachine<S> machine,
+            Codec codec,
+            MachineSettings settings,
+            long shape,
+            UUID id) {
+        this(group, self, machine, codec, settings, shape, id, true);
     }
 
     /** Creates a blueprint whose group id is zero. */
@@ -42,7 +63,11 @@ public record Blueprint<S>(
     }
 
     public Blueprint<S> withId(UUID other) {
-        return new Blueprint<>(group, self, machine, codec, settings, shape, other);
+        return new Blueprint<>(group, self, machine, codec, settings, shape, other, stored);
+    }
+
+    public Blueprint<S> neverStored() {
+        return new Blueprint<>(group, self, machine, codec, settings, shape, id, false);
     }
 
     /** The shape of an outcome hash that covers timers or effects; never 0. */
@@ -52,7 +77,8 @@ public record Blueprint<S>(
 
     /** The blueprint of the copy on which the leader does dry runs. It has no observers and no watchers. */
     public Blueprint<S> forDryRuns() {
-        return new Blueprint<>(group, self, machine.spi().unobserved(), codec, settings.withWatchBytes(0), shape, id);
+        return new Blueprint<>(
+                group, self, machine.spi().unobserved(), codec, settings.withWatchBytes(0), shape, id, false);
     }
 
     /** A standalone Machine for tools and tests. It belongs to no group, so its outcomes are never compared. */

@@ -51,7 +51,7 @@ public final class FoldFailed extends RuntimeException {
     }
 
     /** Creates the exception for a fold that threw, or returned an action that cannot be encoded. */
-    static FoldFailed threw(String group, long index, Object command, Throwable cause) {
+    public static FoldFailed threw(String group, long index, Object command, Throwable cause) {
         Object own = command instanceof Relayed<?> relayed ? Objects.requireNonNull(relayed.command()) : command;
         String name = own instanceof Response<?, ?> answer
                 ? answer.commandType().getName() + "'s answer"

@@ -46,7 +46,7 @@ public final class HeapData {
                 - UNCOPIED_BYTES * counted;
     }
 
-    static long of(@Nullable RowTable table) {
+    public static long of(@Nullable RowTable table) {
         return table == null || table.backing() != null
                 ? 0
                 : COPIES * table.rowBytes() + ROW_OVERHEAD * table.heapCells();
@@ -59,7 +59,7 @@ public final class HeapData {
     }
 
     /** A timer, an effect or a key. */
-    static long ofItem(String key, @Nullable Encoded value) {
+    public static long ofItem(String key, @Nullable Encoded value) {
         return ITEM_OVERHEAD + COPIES * ((long) key.length() + (value == null ? 0 : value.size()));
     }
 

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.rows.ManagedRows;
 import io.murmuration.core.model.ClientRpc;
@@ -68,7 +69,7 @@ public record Image<S>(
 
     /** Returns a copy whose managed state lists what is in rows, which only tests can afford. */
     public Image<S> listed() {
-        ManagedRows rows = new ManagedRows(() -> Objects.requireNonNull(RowTable.of(state)), unchanged -> {});
+        ManagedRows rows = new ManagedRows(new EntityStore(RowTable.of(state)));
         ManagedState all = managed.rows() == null ? managed : new ManagedTables(managed, rows).listed();
         return new Image<>(last, members, time, shape, chain, sessions, state, all, feed);
     }

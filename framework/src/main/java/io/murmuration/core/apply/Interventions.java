@@ -1,5 +1,6 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Intervention;
@@ -7,28 +8,43 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Refusals;
 import java.util.Objects;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Applies an operator's {@link Intervention}. It decodes nothing, so it has the same result on every release. */
 final class Interventions {
     private Interventions() {}
 
-    static Reply apply(
-            Intervention intervention,
-            ManagedTables tables,
-            LogTime now,
-            Function<String, Reply> projections,
-            Supplier<Reply> purge) {
+    static Reply apply(Intervention intervention, AppliedState<?> state, PreparedEntry next) {
+        ManagedTables tables = state.managed();
+        LogTime now = next.time();
         return switch (intervention.kind()) {
-            case PROJECTION -> projections.apply(intervention.target());
-            case PURGE -> purge.get();
+            case PROJECTION -> projection(intervention.target(), state, next);
+            case PURGE -> state.expiry().purge(now);
             case RETRY_TIMER -> timer(intervention.target(), false, tables.timers);
             case DISCARD_TIMER -> timer(intervention.target(), true, tables.timers);
             case RETRY_TIMERS -> retryAll(tables.timers);
             case RETRY_EFFECT -> effect(intervention.target(), false, tables, now);
             case DISCARD_EFFECT -> effect(intervention.target(), true, tables, now);
         };
+    }
+
+    private static Reply projection(String change, AppliedState<?> state, PreparedEntry next) {
+        if (state.blueprint().machine().options().publishing() == null) {
+            throw new FoldFailed(
+                    state.blueprint().group(),
+                    next.index(),
+                    "projection",
+                    "could not be folded",
+                    new IllegalStateException("The group has a feed, but this release lacks .publishing(...)."));
+        }
+        FeedRows feed = state.feed();
+        return feed == null
+                ? Reply.Replied.VOID
+                : feed.projections()
+                        .apply(
+                                change,
+                                next.index(),
+                                next.time().millis(),
+                                next.time().elapsedMillis());
     }
 
     private static Reply timer(String name, boolean discard, Timers timers) {

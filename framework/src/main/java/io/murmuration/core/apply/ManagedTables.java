@@ -13,11 +13,9 @@ import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.RowCounters;
 import io.murmuration.machine.Action;
-import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.Refusals;
@@ -25,11 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +47,7 @@ public final class ManagedTables {
      * @param value the timer's command, the effect or the event; null for a cancellation
      * @param digest a digest of the value, equal on all replicas that have not diverged
      */
-    record Prepared(Action action, @Nullable Encoded value, long digest) {}
+    public record Prepared(Action action, @Nullable Encoded value, long digest) {}
 
     ManagedTables(ManagedState state, ManagedRows rows) {
         RowCounters counters = state.rows();
@@ -161,72 +155,6 @@ public final class ManagedTables {
         return action instanceof Action.Emit emit ? emit.effect() : null;
     }
 
-    /**
-     * Like {@link #whyFull}, for a command that this group has sent to itself. Only the hard ceiling applies, and only
-     * if the fold sends more than the one command that it removes. Otherwise no delivery could lower the backlog.
-     */
-    @Nullable
-    String whyFullForOwn(List<Prepared> actions, MachineOptions.Backlog limit, Predicate<Encoded> isSent) {
-        String why = whyFull(actions, key -> effects.whyFullForRelayed(key, limit, Long.MAX_VALUE));
-        return why != null
-                        && actions.stream()
-                                        .filter(each -> each.action() instanceof Action.Emit
-                                                && isSent.test(Objects.requireNonNull(each.value())))
-                                        .count()
-                                > 1
-                ? why
-                : null;
-    }
-
-    /** Says why the backlog cannot take these actions, as a sentence; null if it can. */
-    @Nullable
-    String whyFull(List<Prepared> actions, Function<String, @Nullable String> ofKey) {
-        for (Prepared each : actions) {
-            String why =
-                    each.action() instanceof Action.Emit emit ? ofKey.apply(ManagedState.nameOf(emit.key())) : null;
-            if (why != null) {
-                return why;
-            }
-        }
-        return null;
-    }
-
-    /** Like {@link EffectBacklog#whyFull}, for a caller's command, which must not take the room of parked timers. */
-    @Nullable
-    String whyFullForCaller(String queue, MachineOptions.Backlog limit) {
-        String why = effects.whyFull(queue, limit);
-        if (why != null || timers.parkedCount() == 0) {
-            return why;
-        }
-        if (timers.countIn(queue) > 0) {
-            return String.format(
-                    Locale.ROOT, "%,d timers wait to emit with the key \"%s\".", timers.countIn(queue), queue);
-        }
-        return effects.isNearlyFull(limit)
-                ? String.format(Locale.ROOT, "%,d timers wait for the last tenth of the backlog.", timers.parkedCount())
-                : null;
-    }
-
-    /**
-     * The name of an effect key for which a timer with these actions must be parked, or null if it may fire. Only
-     * earlier timers hold it up, so no two wait for each other.
-     */
-    @Nullable
-    String queueFor(ManagedState.Timer timer, List<Prepared> actions, MachineOptions.Backlog limit) {
-        String found = null;
-        for (Prepared each : actions) {
-            if (each.action() instanceof Action.Emit emit) {
-                String queue = ManagedState.nameOf(emit.key());
-                boolean waits =
-                        effects.room(limit) == 0 || effects.roomOf(queue, limit) == 0 || timers.isBehind(timer, queue);
-                if (waits && (found == null || new ManagedState.Parked(queue).equals(timer.hold()))) {
-                    found = queue;
-                }
-            }
-        }
-        return found;
-    }
-
     void hold(ManagedState.Timer timer, ManagedState.Hold hold) {
         timers.hold(timer, hold);
         if (mayResume != null && hold instanceof ManagedState.Parked parked) {
@@ -242,7 +170,7 @@ public final class ManagedTables {
     }
 
     /** Performs the actions of the entry that was just added to the chain. */
-    void perform(List<Prepared> actions, Meta meta, OutcomeChain chain, int featureLevel, @Nullable FeedRows feed) {
+    void perform(List<Prepared> actions, Meta meta, OutcomeChain chain, LevelRules rules, @Nullable FeedRows feed) {
         int emitted = 0;
         for (int at = 0; at < actions.size(); at++) {
             Prepared each = actions.get(at);
@@ -263,9 +191,7 @@ public final class ManagedTables {
                 chain.addAction(key, OutcomeChain.PUBLISHED, each.digest());
             } else {
                 emitted++;
-                long elapsed = featureLevel >= FeatureLevel.PENDING_WORK
-                        ? meta.elapsed().toMillis()
-                        : ManagedState.Effect.UNKNOWN;
+                long elapsed = rules.agesEffects() ? meta.elapsed().toMillis() : ManagedState.Effect.UNKNOWN;
                 effects.add(new ManagedState.Effect(
                         key, meta.id(-emitted), meta.index(), meta.time().toEpochMilli(), value, elapsed));
                 chain.addAction(key, OutcomeChain.EMITTED, each.digest());

@@ -117,6 +117,10 @@ final class OutcomeChain {
         value = mix(hash, digest);
     }
 
+    void add(PreparedEntry next, Kind kind, long digest) {
+        add(next.entry().id(), next.time(), kind, digest);
+    }
+
     /**
      * Adds an action of the last entry. From here on, the chain also depends on how commands and effects are encoded.
      */

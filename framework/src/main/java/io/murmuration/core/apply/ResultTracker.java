@@ -2,7 +2,6 @@ package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.StoreRecord.ResultsNoted;
 import io.murmuration.core.model.StoreRecord.StateNoted;
@@ -66,36 +65,31 @@ public final class ResultTracker {
     }
 
     private boolean isActive() {
-        return state.members().featureLevel() >= FeatureLevel.CHECKED_REPLAY;
+        return state.rules().checksReplay();
     }
 
-    void folded(long index, Object command, Applied<?, ?> result) {
-        foldedAt = index;
-        if (isActive()) {
-            sums.folded(index, command, result);
+    void folded(Change change) {
+        foldedAt = change.meta().index();
+        Change.Decoded fold = change.decoded();
+        if (change.sums() != null) {
+            sums.addAll(change.sums());
+        } else if (fold != null && isActive()) {
+            sums.folded(foldedAt, fold.command(), fold.result());
         }
-        if (isChecking()) {
-            check.folded(command);
+        if (fold != null && isChecking()) {
+            check.folded(fold.command());
         }
     }
 
     /** What {@link #folded} would add for a fold of a dry run, which has this state's feature level. */
     @Nullable
-    ResultSums sumsOf(long index, Object command, Applied<?, ?> result) {
+    ResultSums sumsOf(Change change) {
         if (!isActive()) {
             return null;
         }
         ResultSums own = new ResultSums(digests);
-        own.folded(index, command, result);
+        own.folded(change.meta().index(), change.fold().command(), change.fold().result());
         return own;
-    }
-
-    /** Like {@link #folded}, with the result of {@link #sumsOf}. */
-    void reused(long index, @Nullable ResultSums kept) {
-        foldedAt = index;
-        if (kept != null) {
-            sums.addAll(kept);
-        }
     }
 
     /** Only the actions count, so that a later release may add an upgrade command that does nothing for a version. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.core.apply.Scripted.Sent;
 import io.murmuration.core.apply.leader.DeliveryLimits;
 import io.murmuration.core.apply.leader.DryRunCopy;
+import io.murmuration.core.apply.leader.GrowthCheck;
 import io.murmuration.core.apply.leader.LeaderPort;
 import io.murmuration.core.apply.leader.LeaderTasks;
 import io.murmuration.core.apply.leader.ManagedView;

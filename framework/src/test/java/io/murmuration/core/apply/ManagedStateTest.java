@@ -102,7 +102,7 @@ class ManagedStateTest {
         group.apply(group.proposed("set", timer("a", 0, "threw"), timer("b", 0, "postponed")));
 
         group.apply(new Payload.Aborted(new Payload.Tick(), THREW), new Payload.Aborted(new Payload.Tick(), FULL));
-        group.tickAfter(AppliedState.POSTPONE_MILLIS - 1);
+        group.tickAfter(EntryApplier.POSTPONE_MILLIS - 1);
         assertThat(group.machine.state()).containsExactly("set");
         group.tickAfter(1);
 

@@ -8,6 +8,7 @@ import io.murmuration.core.apply.leader.DeliveryLimits;
 import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.LeaderPort;
 import io.murmuration.core.apply.leader.LeaderTasks;
+import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Payload;

@@ -11,9 +11,7 @@ final class EntityMutants {
     private static final String ROWS = "core/apply/entities/RowTable.java";
     private static final String MACHINE = "core/apply/Machine.java";
     private static final String DRY_RUNS = "core/apply/leader/DryRuns.java";
-    private static final String STATE = "core/apply/AppliedState.java";
-    private static final String KEPT = "core/apply/KeptFold.java";
-    private static final String SENT = "core/apply/SentCommands.java";
+    private static final String SENT = "core/apply/leader/SentCommands.java";
     private static final String MERGE = "sharding/page/PageMerge.java";
     private static final String TEST = "io.murmuration.testkit.sim.node.TableOnDiskTest#";
 
@@ -99,10 +97,7 @@ final class EntityMutants {
                         .withEntities("DAMAGED_TABLE")
                         .caughtBy("TABLE_REFILLS"),
                 Mutant.of("table failure blamed on the fold", SOURCE, "a disk error rejects a command")
-                        .patch(
-                                "core/apply/AppliedState.java",
-                                "throw disk; // says nothing",
-                                "throw FoldFailed.threw(group, meta.index(), \"\", disk); // says nothing")
+                        .patch("core/apply/Evaluator.java", "thrown instanceof TableFailed disk ? disk :", "")
                         .withEntities("DAMAGED_TABLE")
                         .caughtBy("REJECTION_STANDS", "CORE")
                         .from(6),
@@ -206,22 +201,25 @@ final class EntityMutants {
     static List<Mutant> reuse() {
         return List.of(
                 Mutant.of("reuse drops the writes", SOURCE, "the leader loses a change")
-                        .patch(KEPT, "table.repeat(edit,", "table.repeat(new RowTable.Edit(edit.key(), 0, null),")
+                        .patch(
+                                "core/apply/AppliedState.java",
+                                "store.apply(edits.get(at),",
+                                "store.apply(new RowTable.Edit(edits.get(at).key(), 0, null),")
                         .withEntities("LOSS")
                         .caughtBy("SAME_STATE"),
                 Mutant.of("reuse drops the mailbox", SOURCE, "a sent command is applied twice")
-                        .patch(KEPT, "rewrapped(frame,", "rewrapped(state,")
+                        .patch("core/apply/AppliedState.java", "rewrapped(change.state(),", "rewrapped(state,")
                         .withShardedEntities("LOSS")
                         .caughtBy("SAME_STATE"),
                 Mutant.of("reuse drops the digests", SOURCE, "a former leader cannot restart")
-                        .patch(STATE, "results.reused(id.index(), known.sums());", "")
+                        .patch("core/apply/ResultTracker.java", "sums.addAll(change.sums());", "")
                         .withEntities("CRASH")
                         .caughtBy("CORE: gives other results"),
                 Mutant.of("reuse of a discarded dry run", SOURCE, "the leader applies another command")
                         .patch(DRY_RUNS, "committed.kept().clear();", "")
                         .caughtByUnitTest(TEST + "aDiscardedDryRunIsNotReused"),
                 Mutant.of("reuse across terms", SOURCE, "a former leader diverges")
-                        .patch("core/apply/KeptFolds.java", "&& last.meta().term() == id.term()", "")
+                        .patch("core/apply/KeptChanges.java", "&& last.meta().term() == id.term()", "")
                         .caughtByUnitTest(TEST + "aDryRunIsNotReusedForAnotherLeadersEntry"));
     }
 
@@ -259,7 +257,10 @@ final class EntityMutants {
                         .withEntities("LOSS")
                         .caughtBy("TIMER_ONCE"),
                 Mutant.of("size unchecked between shards", SOURCE, "an acknowledged credit never arrives")
-                        .patch(SENT, "if (excess != null) { throw", "if (excess == \"\") { throw")
+                        .patch(
+                                "core/apply/leader/SentCommands.java",
+                                "if (excess != null) { return",
+                                "if (excess == \"\") { return")
                         .withShardedEntities("LOSS")
                         .caughtBy("SENT_ONCE", "LIVENESS"),
                 Mutant.of("size unchecked between entities", SOURCE, "an acknowledged command never arrives")

@@ -62,7 +62,7 @@ final class ImageMutants {
                         .patch(APPLIED_STATE, "time = image.time();", "time = LogTime.START;")
                         .caughtBy("CORE: runs backwards", "CORE: time leaps", "LOG_TIME", DIVERGED, "LIVENESS"),
                 Mutant.of("configuration not restored", "membership", "a restored Machine does not know the voters")
-                        .patch(APPLIED_STATE, "members = image.members();", "")
+                        .patch("core/apply/AppliedState.java", "configure(image.members());", "")
                         .caughtBy("SAME_STATE"),
                 Mutant.of("hash chain not restored", "divergence", "a restored Machine's hash differs from all others")
                         .patch(
@@ -105,7 +105,7 @@ final class ImageMutants {
                         .patch(SESSIONS, "gone.put(dropped.number, dropped.gateway);", "")
                         .caughtByUnitTest(TESTS + "SessionsTest#knowsWhereToSendTheRefusalOfADroppedSession"),
                 Mutant.of("forgotten session not refused", "sessions", "its Gateway retries forever")
-                        .patch("core/apply/AppliedState.java", "answers.unaddressed(proposed.session(), outcome);", "")
+                        .patch("core/apply/EntryApplier.java", "answers.unaddressed(proposed.session(), outcome);", "")
                         .caughtByUnitTest("io.murmuration.core.log.RecentGatewaysTest"
                                 + "#refusesACommandOfASessionThatTheTableHasForgotten"));
     }

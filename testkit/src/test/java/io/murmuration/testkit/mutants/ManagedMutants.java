@@ -6,7 +6,6 @@ import java.util.List;
 final class ManagedMutants {
     private static final String SPELLINGS =
             "io.murmuration.testkit.sim.SimulatedSpellingsTest#aKeyIsAppliedOnceInAnySpelling";
-    private static final String STATE = "core/apply/AppliedState.java";
     private static final String TASKS = "core/apply/leader/LeaderTasks.java";
     private static final String TABLES = "core/apply/ManagedTables.java";
     private static final String TICKS = "core/apply/leader/TickSchedule.java";
@@ -18,14 +17,14 @@ final class ManagedMutants {
     static List<Mutant> timers() {
         return List.of(
                 Mutant.of("a tick fires a timer that is not due", "timers", "a timer fires early")
-                        .patch(STATE, "timer == null || timer.dueMillis() > now.elapsedMillis()", "timer == null")
+                        .patch(
+                                "core/apply/PreparedEntry.java",
+                                "timer == null || timer.dueMillis() > now.elapsedMillis()",
+                                "timer == null")
                         .withJobs("CRASH")
                         .caughtBy("TIMER_ONCE"),
                 Mutant.of("a fired timer stays", "timers", "a timer fires twice")
-                        .patch(
-                                STATE,
-                                "folded, null, () -> managed.timers.cancel(timer.key())",
-                                "folded, null, () -> {}")
+                        .patch("core/apply/EntryApplier.java", "state.managed().timers.cancel(next.timer().key());", "")
                         .withJobs("CRASH")
                         .caughtBy("TIMER_ONCE", "MANAGED_STATE"),
                 Mutant.of("a snapshot omits timers", "timers", "a timer never fires after a restart")
@@ -52,12 +51,21 @@ final class ManagedMutants {
                         .withJobs("HAND_OVER", "UNRELIABLE_RECEIVER")
                         .caughtBy("EFFECT_ORDER"),
                 Mutant.of("a repeated completion counts", "effects", "a result is applied twice")
-                        .patch(TASKS, "unsent.add(completed);", "unsent.add(completed); unsent.add(completed);")
-                        .patch(STATE, "first == null || !first.id().equals(completed.id())", "first == null")
+                        .patch(
+                                "core/apply/leader/LeaderTasks.java",
+                                "unsent.add(completed);",
+                                "unsent.add(completed); unsent.add(completed);")
+                        .patch(
+                                "core/apply/PreparedEntry.java",
+                                "first == null || !first.id().equals(completed.id())",
+                                "first == null")
                         .withJobs("CRASH")
                         .caughtBy("RESULT_ONCE", "MANAGED_STATE"),
                 Mutant.of("ids ignore the group", "effects", "effects of two groups share an id")
-                        .patch(STATE, "this.groupId = blueprint.id();", "this.groupId = new UUID(0, 0);")
+                        .patch(
+                                "core/apply/Evaluator.java",
+                                "this.groupId = blueprint.id();",
+                                "this.groupId = new UUID(0, 0);")
                         .withJobs("CRASH")
                         .amongGroups(3)
                         .caughtBy("EFFECT_ID"),
@@ -66,7 +74,7 @@ final class ManagedMutants {
                         .withJobs("UNRELIABLE_RECEIVER")
                         .caughtBy("EFFECT_DELIVERED"),
                 Mutant.of("a dry run ignores the backlog", "effects", "the backlog is unbounded")
-                        .patch("core/apply/leader/DryRunCopy.java", "copy.enforceBacklog();", "")
+                        .patch("core/apply/leader/Admission.java", "refusal = backlog.check(next, change);", "")
                         .withJobs("UNRELIABLE_RECEIVER")
                         .caughtBy("BACKLOG_BOUND"),
                 Mutant.of("a received command has no headroom", "effects", "two full groups wait for each other")
@@ -76,7 +84,7 @@ final class ManagedMutants {
                                 "limit.effects(),")
                         .caughtByUnitTest(RELAYED + "aReceivedCommandMayUseTwiceTheBacklog"),
                 Mutant.of("a dry run ignores what is sent", "effects", "a sent command can never be logged")
-                        .patch("core/apply/leader/DryRunCopy.java", "copy.limitSent(sent);", "")
+                        .patch("core/apply/leader/Admission.java", "refusal = checkSent(change);", "")
                         .caughtByUnitTest(RELAYED + "refusesACallersCommandThatSendsTooMuchButDropsNoTimer"),
                 Mutant.of("an unavailable receiver is not probed", "effects", "a storm of requests")
                         .patch(RECEIVERS, "receiver.pauses > 0 ? 1 : limits.concurrency()", "limits.concurrency()")
@@ -86,7 +94,7 @@ final class ManagedMutants {
     static List<Mutant> keysAndRejections() {
         return List.of(
                 Mutant.of("a key is not recorded", "idempotency keys", "a retry is applied again")
-                        .patch(STATE, "aborted == null || aborted.cause() != Cause.BACKLOG_FULL", "id.index() < 0")
+                        .patch("core/apply/EntryApplier.java", "keys.retain(next, keyed, reply);", "")
                         .withJobs("CRASH")
                         .caughtBy("KEY_ONCE", "MANAGED_STATE"),
                 Mutant.of("a snapshot omits keys", "idempotency keys", "a retry is applied again after a restart")
@@ -94,24 +102,27 @@ final class ManagedMutants {
                         .withJobs("CRASH")
                         .caughtBy("MANAGED_STATE"),
                 Mutant.of("any command gets a key's reply", "idempotency keys", "a new command is silently dropped")
-                        .patch(STATE, "used.fingerprint() == keyed.fingerprint()", "used.index() > 0")
+                        .patch(
+                                "core/apply/KeyedOutcomes.java",
+                                "used.fingerprint() == keyed.fingerprint()",
+                                "used.index() > 0")
                         .withJobs("CRASH")
                         .caughtBy("KEY_ONCE"),
                 Mutant.of("only a key's own spelling is found", "idempotency keys", "a quoted retry pays twice")
-                        .patch(STATE, "firstOf(keyed.spellings())", "get(keyed.key())")
+                        .patch("core/apply/PreparedEntry.java", "firstOf(keyed.spellings())", "get(keyed.key())")
                         .caughtByUnitTest(SPELLINGS),
                 Mutant.of("a key is retained in another spelling", "idempotency keys", "a retry on 0.3.0 pays twice")
                         .patch("core/model/KeyedCommand.java", "subList(0, spellings.size() - 1)", "subList(1, 2)")
                         .caughtByUnitTest(SPELLINGS),
                 Mutant.of("an aborted command is folded", "dry runs", "a fixed release applies a rejected command")
                         .patch(
-                                STATE,
-                                "aborted = decision.reply();",
-                                "aborted = decision.reply();"
-                                        + " if (payload instanceof Payload.Proposed p"
-                                        + " && aborted.cause() == Cause.FOLD_THREW) {"
-                                        + " try { folded(entry.id(), now, KeyedCommand.commandOf(p.command()));"
-                                        + " aborted = null; } catch (FoldFailed again) {} }")
+                                "core/apply/AppliedState.java",
+                                "Change known =",
+                                "if (entry.payload() instanceof io.murmuration.core.model.Payload.Aborted a"
+                                        + " && a.reply().cause().name().equals(\"FOLD_THREW\")) { try { var plain ="
+                                        + " PreparedEntry.of( new Entry(entry.id(), entry.timeMillis(), a.original()),"
+                                        + " this); evaluator.evaluate(plain); next = plain; } catch (FoldFailed again)"
+                                        + " {} } Change known =")
                         .withJobs("UPGRADE")
                         .caughtBy("REJECTION_STANDS", "HONEST_OUTCOME")
                         .from(5),

@@ -64,8 +64,9 @@ final class OtherMutants {
                                 "the replying node's log time is a millisecond ahead")
                         .patch(
                                 "core/apply/AppliedState.java",
-                                "LogTime now = time.at(entry.timeMillis());",
-                                "LogTime now = time.at(entry.timeMillis() + (answers == null ? 0 : 1));")
+                                "PreparedEntry.of(entry, this)",
+                                "PreparedEntry.of(new Entry(entry.id(), entry.timeMillis() + (answers =="
+                                        + " null ? 0 : 1), entry.payload()), this)")
                         .caughtBy("LOG_TIME"),
                 Mutant.of("no deduplication", "§8, thesis 6.3", "a retried command takes effect again")
                         .patch(SESSIONS, "return session.outcomes.get(proposed.sequence());", "return null;")

@@ -4,8 +4,6 @@ import java.util.List;
 
 /** Bugs in timers, effects and idempotency keys that need a full backlog, another release or an operator. */
 final class PendingWorkMutants {
-    private static final String STATE = "core/apply/AppliedState.java";
-    private static final String DRY_RUNS = "core/apply/leader/DryRuns.java";
     private static final String RESUMES = "core/apply/leader/ResumeSchedule.java";
     private static final String RUNNER = "actor/driver/EffectRunner.java";
     private static final String HELD = "io.murmuration.core.apply.HeldTimersTest#";
@@ -18,14 +16,17 @@ final class PendingWorkMutants {
     static List<Mutant> overload() {
         return List.of(
                 Mutant.of("a timer is postponed, not parked", "timers", "waiting timers flood the log")
-                        .patch(STATE, "!enforcesBacklog || !holdsTimers()", "timer != null")
+                        .patch(
+                                "core/apply/leader/Refusal.java",
+                                "new Payload.Held(original, new ManagedState.Parked(queue))",
+                                "aborted(original, why)")
                         .withJobs("UNRELIABLE_RECEIVER")
                         .caughtBy("IDLE_LOG"),
                 Mutant.of("timers resume without room", "timers", "waiting timers flood the log")
                         .patch(RESUMES, "tables.effects.roomOf(queue, limit)", "1")
                         .caughtByUnitTest(HELD + "parkingCostsOneEntryAndWaitingNone"),
                 Mutant.of("a timer overtakes parked ones", "timers", "effects of a key are out of order")
-                        .patch("core/apply/ManagedTables.java", "|| timers.isBehind(timer, queue)", "")
+                        .patch("core/apply/leader/BacklogCheck.java", "|| timers.isBehind(timer, queue)", "")
                         .withJobs("UNRELIABLE_RECEIVER", "SLOW_MAILBOX")
                         .from(28)
                         .caughtBy("TIMER_ORDER"),
@@ -38,13 +39,16 @@ final class PendingWorkMutants {
                         .from(33)
                         .caughtBy("TIMER_FIRES"),
                 Mutant.of("callers take all room from parked timers", "timers", "timers starve under load")
-                        .patch("core/apply/ManagedTables.java", "effects.isNearlyFull(limit)", "queue.isEmpty()")
+                        .patch(
+                                "core/apply/leader/BacklogCheck.java",
+                                "effects().isNearlyFull(limit)",
+                                "queue.isEmpty()")
                         .caughtByUnitTest(HELD + "callersLeaveTheLastTenthOfTheBacklogToParkedTimers"),
                 Mutant.of("a long key throws at level 5", "timers", "a caller's name stops the group")
-                        .patch(STATE, "applied = holdsTimers() ?", "applied = meta.index() < 0 ?")
+                        .patch("core/apply/Evaluator.java", "state.rules().allowsAnyKey()", "meta.index() < 0")
                         .caughtByUnitTest(ANY_KEY),
                 Mutant.of("a long key is accepted below level 5", "timers", "an old log replays to another state")
-                        .patch(STATE, "applied = holdsTimers() ?", "applied = meta.index() > 0 ?")
+                        .patch("core/apply/Evaluator.java", "state.rules().allowsAnyKey()", "meta.index() > 0")
                         .caughtByUnitTest(ANY_KEY),
                 Mutant.of("a first command does not wait for the level", "timers", "a long key stops a new group")
                         .patch("core/log/Leader.java", "(beforeFirstCommand || state", "(state")
@@ -59,38 +63,34 @@ final class PendingWorkMutants {
                         .caughtByUnitTest(HELD + "theCheckOfStoredValuesFindsATimerLongBeforeItIsDue"),
                 Mutant.of("a timer that is set aside is dropped", "timers", "a retry finds nothing")
                         .patch(
-                                STATE,
-                                "managed.hold(timer, held.hold());",
-                                "managed.hold(timer, held.hold());"
-                                        + " if (held.hold() instanceof ManagedState.SetAside) {"
-                                        + " managed.timers.cancel(timer.key()); }")
+                                "core/apply/EntryApplier.java",
+                                "timer != null && hold != null",
+                                "timer != null && hold instanceof ManagedState.Parked")
                         .withJobs("UPGRADE")
                         .from(79)
                         .caughtBy("MANAGED_STATE", "TIMER_ONCE"),
                 Mutant.of("an unreadable timer is not set aside", "timers", "the group stops when it is due")
-                        .patch(DRY_RUNS, "if (unreadable != null) {", "if (unreadable == \"\") {")
+                        .patch(
+                                "core/apply/leader/Admission.java",
+                                "if (unreadable != null) {",
+                                "if (unreadable == \"\") {")
                         .caughtByUnitTest(HELD + "anUnreadableTimerIsSetAsideWithItsBytesAndFiresAfterARetry"),
                 Mutant.of("a replica skips a firing that it cannot read", "timers", "replicas diverge")
                         .patch(
-                                STATE,
-                                "} else if (aborted == null) { Folded<S> folded = admitted(timer,",
-                                "} else if (aborted == null && (enforcesBacklog"
-                                        + " || io.murmuration.core.apply.leader.UnreadableValues"
-                                        + ".whyNot(timer, machine, codec) == null)) {"
-                                        + " Folded<S> folded = admitted(timer,")
-                        .patch(
-                                STATE,
-                                "if (aborted.cause() == Cause.BACKLOG_FULL) {",
-                                "if (aborted != null && aborted.cause() == Cause.BACKLOG_FULL) {")
+                                "core/apply/AppliedState.java",
+                                "next.command() == null",
+                                "next.command() == null || (next.timer() != null &&"
+                                        + " io.murmuration.core.apply.leader.UnreadableValues.whyNot(next.timer(),"
+                                        + " blueprint.machine(), blueprint.codec()) != null)")
                         .withJobs("UPGRADE")
                         .caughtBy("SAME_STATE", "MANAGED_STATE"),
                 Mutant.of("a retry must have the same layout", "idempotency keys", "a caller pays twice")
-                        .patch(STATE, "used.contents() != 0 &&", "used.index() < 0 &&")
+                        .patch("core/apply/KeyedOutcomes.java", "used.contents() != 0 &&", "used.index() < 0 &&")
                         .withJobs("UPGRADE")
                         .caughtBy("KEY_ONCE")
                         .from(6),
                 Mutant.of("the size of replies decides what is applied", "sessions", "a reworded rejection diverges")
-                        .patch(STATE, "!holdsTimers() && !standalone", "true")
+                        .patch("core/apply/AppliedState.java", "rules.forgetsSessionsBySize()", "true")
                         .withJobs("UPGRADE", "FEW_SESSIONS", "LOSS")
                         .from(25)
                         .caughtBy("SAME_STATE"));
@@ -115,9 +115,9 @@ final class PendingWorkMutants {
                         .caughtByUnitTest(ATTEMPTS + "anEffectWhoseResultCannotBeLoggedIsNeverGivenUp"),
                 Mutant.of("a session forgets an operator's change", "timers", "a duplicate discards a later timer")
                         .patch(
-                                STATE,
-                                "Kind.carriedOut(outcome.reply()), 0); sessions.remember(proposed.session(), outcome);",
-                                "Kind.carriedOut(outcome.reply()), 0);")
+                                "core/apply/EntryApplier.java",
+                                "state.sessions().remember(",
+                                "if (Intervention.of(proposed.command()) == null) state.sessions().remember(")
                         .caughtByUnitTest(HELD + "anOperatorDiscardsATimerOnceAndCannotRetryOneThatIsNotSetAside"),
                 Mutant.of("a discarded effect is still retried", "effects", "a receiver gets what an operator removed")
                         .patch("core/apply/leader/Deliveries.java", "retries.remove(head);", "")

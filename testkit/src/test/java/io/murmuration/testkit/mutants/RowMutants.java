@@ -27,7 +27,7 @@ final class RowMutants {
                         .withEntities("LOSS")
                         .caughtBy("MANAGED_STATE"),
                 Mutant.of("key rows dropped despite refusal", SOURCE, "a retry is applied twice")
-                        .patch("core/apply/AppliedState.java", "refusesKeysBeyond > 0", "refusesKeysBeyond < 0")
+                        .patch("core/apply/leader/SpeculativeState.java", "keyBytesMax > 0", "keyBytesMax < 0")
                         .withEntities("LOSS")
                         .caughtBy("KEY_ONCE")
                         .from(10),

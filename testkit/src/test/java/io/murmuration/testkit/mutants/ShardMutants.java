@@ -78,10 +78,7 @@ final class ShardMutants {
                         .caughtBy("LIVENESS", "PLACEMENT_SETTLES")
                         .from(122),
                 Mutant.of("session named by its index alone", "rollback", "a client gets another one's replies")
-                        .patch(
-                                "core/apply/AppliedState.java",
-                                "salted ? gateway.sessionAt(id.index()) : id.index()",
-                                "id.index()")
+                        .patch("core/apply/EntryApplier.java", "state.rules().hashesSessions()", "next.index() < 0")
                         .caughtByUnitTest("io.murmuration.core.apply.MachineTest"
                                 + "#aGatewayThatOutlivesARollbackCannotUseTheSessionThatAnotherOpensAtTheSameIndex"),
                 Mutant.of("lower session number ignored", "rollback", "a client never renews its session")

@@ -20,6 +20,7 @@ import io.murmuration.machine.spi.EntityTable;
 import io.murmuration.machine.spi.KeyTree;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -96,7 +97,7 @@ public final class RowTable implements Cells, StoredRows {
             @Nullable Write earlier) {}
 
     /**
-     * A write that an equal table can {@link #repeat} without reading the disk.
+     * A write that an equal table can {@linkplain #applyEdit apply} without reading the disk.
      *
      * @param lengthBefore the length of the value that it has replaced
      * @param value null if the row has stayed as it was
@@ -359,7 +360,7 @@ public final class RowTable implements Cells, StoredRows {
             next = ((String) value).getBytes(UTF_8);
         }
         Edit edit = new Edit(key, cell.stored().length, Arrays.equals(cell.stored(), next) ? null : next);
-        return repeat(edit, at).after(new Write(new String(key, ISO_8859_1), value, edit, writeAt(at)));
+        return applyEdit(edit, at).after(new Write(new String(key, ISO_8859_1), value, edit, writeAt(at)));
     }
 
     @Override
@@ -429,7 +430,7 @@ public final class RowTable implements Cells, StoredRows {
     }
 
     /** Makes a write that is encoded already, such as one that a dry run has made to an equal table. */
-    public RowTable repeat(Edit edit, long at) {
+    public RowTable applyEdit(Edit edit, long at) {
         return changed(edit, tree.find(edit.key()), at).trimmed();
     }
 
@@ -451,6 +452,20 @@ public final class RowTable implements Cells, StoredRows {
     /** The last write of the fold at a log index, if it has returned this table; otherwise null. */
     public @Nullable Write writeAt(long at) {
         return at == index ? write : null;
+    }
+
+    /** All writes of that fold, oldest first. */
+    public List<Edit> editsAt(long at) {
+        Write last = writeAt(at);
+        if (last != null && last.earlier() == null) {
+            return List.of(last.edit());
+        }
+        List<Edit> edits = new ArrayList<>();
+        for (Write each = last; each != null; each = each.earlier()) {
+            edits.add(each.edit());
+        }
+        Collections.reverse(edits);
+        return edits;
     }
 
     private byte[] stored(byte[] key) {

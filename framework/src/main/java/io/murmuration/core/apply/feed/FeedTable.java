@@ -2,12 +2,11 @@ package io.murmuration.core.apply.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.table.Row;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** The feed's rows in a replica's current table. Their keys follow all others, and are stored. Reads may block. */
 public final class FeedTable {
@@ -19,12 +18,10 @@ public final class FeedTable {
 
     private static final byte EVENT = 12;
 
-    private final Supplier<RowTable> table;
-    private final Consumer<RowTable> changed;
+    private final EntityStore store;
 
-    public FeedTable(Supplier<RowTable> table, Consumer<RowTable> changed) {
-        this.table = table;
-        this.changed = changed;
+    public FeedTable(EntityStore store) {
+        this.store = store;
     }
 
     /** Whether replicas may differ in this row, and in all later ones, because each drops events on its own. */
@@ -54,11 +51,11 @@ public final class FeedTable {
     }
 
     RowTable current() {
-        return table.get();
+        return store.table();
     }
 
     void replace(byte[] key, int lengthBefore, byte[] value, long index) {
-        changed.accept(current().repeat(new RowTable.Edit(key, lengthBefore, value), index));
+        store.apply(new RowTable.Edit(key, lengthBefore, value), index);
     }
 
     void put(byte[] key, byte[] value, long index) {

@@ -1,7 +1,5 @@
 package io.murmuration.core.apply.leader;
 
-import io.murmuration.core.apply.SentCommands;
-
 /**
  * The limits of {@link Deliveries}.
  *

@@ -3,7 +3,6 @@ package io.murmuration.core.apply.leader;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
-import io.murmuration.core.apply.SentCommands;
 import io.murmuration.core.model.Codec;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,14 +22,11 @@ public final class DryRunCopy {
     }
 
     /** May be slow, and may run on any thread while folding is paused. A mutable state must fit {@code bytesMax}. */
-    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image, SentCommands sent, long bytesMax) {
+    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image, long bytesMax) {
         return completing(image.state(), blueprint.codec(), bytesMax, () -> {
             AppliedState<S> copy = new AppliedState<>(
                     blueprint.forDryRuns(), image.members(), blueprint.machine().initial());
             copy.restore(image);
-            copy.enforceBacklog();
-            copy.neverMoveToRows();
-            copy.limitSent(sent);
             return copy;
         });
     }

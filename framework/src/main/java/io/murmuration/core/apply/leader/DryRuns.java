@@ -1,48 +1,31 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
-import io.murmuration.core.apply.BacklogFull;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.DataRoom;
-import io.murmuration.core.apply.FoldFailed;
-import io.murmuration.core.apply.GrowthCheck;
 import io.murmuration.core.apply.Image;
-import io.murmuration.core.apply.KeysFull;
 import io.murmuration.core.apply.Machine;
-import io.murmuration.core.apply.SentCommands;
-import io.murmuration.core.apply.SentTooLarge;
-import io.murmuration.core.apply.TimerMustWait;
+import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
-import io.murmuration.core.apply.tables.ReplyLimits;
-import io.murmuration.core.model.ClientRpc.Reply;
-import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
-import io.murmuration.machine.spi.EntityRefused;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds the leader's next entries on a copy of the state, before they are appended, and decides which are aborted or
- * held. Not thread-safe.
+ * Passes the leader's next entries through a {@link SpeculativeState} before they are appended, and keeps that state in
+ * step with the log. Not thread-safe.
  *
  * <p>Deciding after the commit would be unsafe. A new leader whose fold throws cannot know whether its predecessor, on
  * another release, has acknowledged the command; and a follower whose fold does not throw would serve reads of a
  * command that is then rejected.
  */
-@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class DryRuns {
-    /** Below feature level 5. No caller reads the reason, and a timer may be postponed many times. */
-    private static final Reply.Aborted POSTPONED = new Reply.Aborted(Cause.BACKLOG_FULL, "");
-
-    private static final long REPLY_BYTES_MAX = 32 << 10;
     private static final long COPY_BYTES_MIN = 16 << 10;
     private static final long COPY_BYTES_MAX = 1 << 20;
 
@@ -53,14 +36,12 @@ final class DryRuns {
     private final LeaderPort port;
     private final BiConsumer<Payload.EffectCompleted, String> resultRefused;
     private DataRoom room = DataRoom.UNLIMITED;
-    private GrowthCheck growth;
-    private long repliesEvictedAt;
     private @Nullable DryRun request;
-    private @Nullable DryRunCopy copy;
+    private @Nullable SpeculativeState copy;
     private boolean copying;
 
-    /** False if the last decision was made before the entry's fold, which leaves the copy intact. */
-    private boolean mayHaveFolded;
+    /** Whether the last attempt to copy the state has failed, so that entries are logged unchecked. */
+    private boolean uncopyable;
 
     /** A copy whose application state an aborted fold may have modified. The rest of it is intact. */
     private @Nullable AppliedState<?> tainted;
@@ -79,7 +60,6 @@ final class DryRuns {
         this.sent = sent;
         this.withheld = withheld;
         this.port = port;
-        this.growth = new GrowthCheck(room, blueprint.machine().options());
     }
 
     /** Replaces any earlier request, which Log no longer waits for. */
@@ -100,6 +80,7 @@ final class DryRuns {
     /** The log may depart from the dry runs, so entries that are not applied yet are folded again. */
     private void dropCopy() {
         copy = null;
+        uncopyable = false;
         committed.kept().clear();
     }
 
@@ -117,17 +98,14 @@ final class DryRuns {
 
     void copied(DryRunCopy result) {
         copying = false;
-        copy = request == null ? null : result;
         AppliedState<?> state = result.state;
-        RowTable table = state == null ? null : state.table();
-        if (state != null && table != null) {
-            state.replaceState(table.guardedBy(withheld::requireReadable).placedIn(state.state()));
-            state.keepResultsIn(committed, !result.mutable);
-        }
-        if (state != null) {
-            growth = new GrowthCheck(room, blueprint.machine().options());
-            state.limitGrowth(growth);
-            repliesEvictedAt = -REPLY_BYTES_MAX;
+        uncopyable = request != null && state == null;
+        if (request != null && state != null) {
+            RowTable table = state.table();
+            if (table != null) {
+                state.replaceTable(table.guardedBy(withheld::requireReadable));
+            }
+            copy = new SpeculativeState(state, result.mutable, committed, sent, room);
         }
         if (result.failure != null) {
             port.report(
@@ -138,7 +116,7 @@ final class DryRuns {
 
     /** The state after the last dry run, or else the applied one. */
     AppliedState<?> latest() {
-        return copy == null || copy.state == null ? committed : copy.state;
+        return copy == null ? committed : copy.state;
     }
 
     /**
@@ -150,11 +128,10 @@ final class DryRuns {
         if (latest().managed().areRows() != committed.managed().areRows()) {
             dropCopy();
         }
-        if (copy != null && copy.state != null) {
+        if (copy != null) {
             copy.state.trimTable();
-            copy.state.refuseKeysBeyond(keyBytesMax);
         }
-        answer();
+        answer(keyBytesMax);
         TableMemory.of(committed.state())
                 .exceeds(TableMemory.Use.DRY_RUNS, committed.kept().excessBytes());
     }
@@ -165,30 +142,28 @@ final class DryRuns {
                 && TableMemory.of(committed.state()).admits(TableMemory.Use.DRY_RUNS);
     }
 
-    private void answer() {
+    private void answer(long keyBytesMax) {
         DryRun next = request;
         if (next == null || copying) {
             return;
         }
-        if (copy != null && copy.state != null && copy.state.applied().index() != next.previous()) {
+        if (copy != null && copy.state.applied().index() != next.previous()) {
             dropCopy();
         }
         if (committed.applied().index() > next.previous()) {
             // Log has given up on a request that waited. The disk may now be ahead of the copy's table.
             dropCopy();
         }
-        if (copy != null && !copy.mutable && growth.needsFreshCopy(committed)) {
+        if (copy != null && copy.needsFreshCopy()) {
             dropCopy();
         }
-        if (copy != null) {
+        if (copy != null || uncopyable) {
             if (!hasRoom()) {
                 return;
             }
             request = null;
             port.dryRunEnded(
-                    copy.state == null
-                            ? next.result(next.entries().size(), Map.of())
-                            : run(next, copy.state, copy.mutable));
+                    copy == null ? next.result(next.entries().size(), Map.of()) : run(next, copy, keyBytesMax));
         } else if (committed.applied().index() == next.previous()) {
             copying = true;
             port.copy(job());
@@ -206,7 +181,7 @@ final class DryRuns {
             return () -> DryRunCopy.completing(original, blueprint.codec(), bytesMax, () -> rest);
         }
         Image<?> image = committed.image();
-        return () -> DryRunCopy.of(blueprint, image, sent, bytesMax);
+        return () -> DryRunCopy.of(blueprint, image, bytesMax);
     }
 
     /** Dry runs that only protect the heap must not fill it. A decoded state takes many times its encoded size. */
@@ -216,7 +191,7 @@ final class DryRuns {
                 : Math.max(COPY_BYTES_MIN, Math.min(COPY_BYTES_MAX, room.share() / 128));
     }
 
-    private DryRun.Result run(DryRun next, AppliedState<?> state, boolean mutable) {
+    private DryRun.Result run(DryRun next, SpeculativeState speculative, long keyBytesMax) {
         Map<Long, Payload> replaced = new HashMap<>();
         TableMemory memory = TableMemory.of(committed.state());
         long usedMax = memory.usedBytes() + Machine.SLICE_ROW_BYTES;
@@ -224,137 +199,33 @@ final class DryRuns {
         while (count < next.entries().size()
                 && copy != null
                 && memory.usedBytes() < usedMax
-                && (count == 0 || mutable || !growth.needsFreshCopy(committed))
+                && (count == 0 || !speculative.needsFreshCopy())
                 && (count == 0 || hasRoom())) {
             Entry entry = next.entries().get(count++);
-            growth.next(entry.payload());
-            evictReplies(state);
-            Payload decision = decide(entry, state);
-            if (decision != null) {
-                replaced.put(entry.index(), decision);
-                state.fold(new Entry(entry.id(), entry.timeMillis(), decision), null);
-                // The aborted fold may have modified the copy. An empty state can also have become mutable since.
-                if (mayHaveFolded && (mutable || !blueprint.codec().looksImmutable(state.state()))) {
+            SpeculativeState.Decision decision = speculative.advance(entry, keyBytesMax);
+            if (decision != null && decision.outcome() == RefusalOutcome.STOPS) {
+                dropCopy();
+            } else if (decision != null) {
+                replaced.put(entry.index(), decision.payload());
+                report(decision);
+                // The refused fold may have modified the copy. An empty state can also have become mutable since.
+                boolean folded = decision.refusal().cause() != FailureCause.KEYS_FULL;
+                if (folded && (speculative.mutable || !blueprint.codec().looksImmutable(speculative.state.state()))) {
                     dropCopy();
-                    tainted = state;
+                    tainted = speculative.state;
                 }
             }
         }
         return next.result(count, replaced);
     }
 
-    /** The copy answers no caller, so it needs no replies. */
-    private void evictReplies(AppliedState<?> state) {
-        if (state.sessions().rememberedBytes() - repliesEvictedAt >= REPLY_BYTES_MAX
-                && state.sessions().replyBytes() > REPLY_BYTES_MAX) {
-            repliesEvictedAt = state.sessions().rememberedBytes();
-            state.evictReplies(0);
+    private void report(SpeculativeState.Decision decision) {
+        Refusal refusal = decision.refusal();
+        PreparedEntry entry = decision.entry();
+        RefusalLog.report(decision, port);
+        if (decision.outcome() == RefusalOutcome.RETRIED
+                && entry.payload() instanceof Payload.EffectCompleted completed) {
+            resultRefused.accept(completed, refusal.why());
         }
-    }
-
-    /** Returns what to log in place of the entry, or null if it is logged as it is. */
-    private @Nullable Payload decide(Entry entry, AppliedState<?> state) {
-        Payload payload = entry.payload();
-        mayHaveFolded = true;
-        try {
-            state.fold(entry, null);
-            return null;
-        } catch (GrowthCheck.NoRoom full) {
-            if (payload instanceof Payload.EffectCompleted completed) {
-                return keptPending(completed, String.valueOf(full.getMessage()));
-            }
-            if (!(payload instanceof Payload.Proposed)) {
-                port.report("sets a timer aside (the heap has no room for its rows)", full);
-                return new Payload.Held(payload, new ManagedState.SetAside(String.valueOf(full.getMessage())));
-            }
-            return aborted(payload, Cause.BACKLOG_FULL, String.valueOf(full.getMessage()));
-        } catch (TimerMustWait waits) {
-            return new Payload.Held(payload, new ManagedState.Parked(waits.queue));
-        } catch (BacklogFull full) {
-            if (payload instanceof Payload.Tick) {
-                return new Payload.Aborted(payload, POSTPONED);
-            }
-            if (payload instanceof Payload.EffectCompleted completed) {
-                return keptPending(completed, "The sent command was not applied, because " + full.getMessage());
-            }
-            return aborted(
-                    payload,
-                    Cause.BACKLOG_FULL,
-                    "The command was not applied, because it emits an effect and " + full.getMessage()
-                            + " Retry later. Replica.explain() on the leader names an effect that is failing.");
-        } catch (KeysFull full) {
-            mayHaveFolded = false;
-            return aborted(payload, Cause.BACKLOG_FULL, String.valueOf(full.getMessage()));
-        } catch (SentTooLarge large) {
-            return refused(payload, large);
-        } catch (FoldFailed failure) {
-            boolean rejects =
-                    blueprint.machine().options().rejectsOnException() || failure.getCause() instanceof EntityRefused;
-            Payload decision = rejects ? rejected(entry, state, failure) : null;
-            if (decision == null) {
-                // The replicas stop at this entry, as they do without a dry run.
-                dropCopy();
-            }
-            return decision;
-        }
-    }
-
-    /** Only a caller learns of a refusal, so a timer or an effect is kept until a release sends less. */
-    private Payload refused(Payload payload, SentTooLarge large) {
-        String why = String.valueOf(large.getMessage());
-        port.report("refuses a command (it sends one that is too large)", large);
-        if (payload instanceof Payload.EffectCompleted completed) {
-            return keptPending(completed, why);
-        }
-        return payload instanceof Payload.Proposed
-                ? aborted(payload, Cause.FOLD_THREW, why)
-                : new Payload.Held(payload, new ManagedState.SetAside(why));
-    }
-
-    private Payload keptPending(Payload.EffectCompleted completed, String why) {
-        resultRefused.accept(completed, why);
-        return new Payload.NoOp();
-    }
-
-    private @Nullable Payload rejected(Entry entry, AppliedState<?> state, FoldFailed failure) {
-        Throwable cause = Objects.requireNonNull(failure.getCause());
-        ManagedState.Timer timer = state.holdsTimers()
-                ? state.timerOf(entry.payload(), state.time().at(entry.timeMillis()))
-                : null;
-        String unreadable =
-                timer == null ? null : UnreadableValues.whyNot(timer, blueprint.machine(), blueprint.codec());
-        if (unreadable != null) {
-            port.report(
-                    "sets a timer aside (this release cannot read its command) command=" + failure.command() + " index="
-                            + entry.index(),
-                    cause);
-            return new Payload.Held(entry.payload(), new ManagedState.SetAside(unreadable));
-        }
-        if (!failure.foldThrew()) {
-            return null;
-        }
-        String why = ReplyLimits.truncated(
-                "The fold for " + failure.command() + " threw " + FoldFailed.describe(cause) + ".");
-        if (timer != null && cause instanceof EntityRefused) {
-            port.report("sets a timer aside (its entity is refused) index=" + entry.index(), cause);
-            return new Payload.Held(entry.payload(), new ManagedState.SetAside(why));
-        }
-        if (entry.payload() instanceof Payload.EffectCompleted completed
-                && (cause instanceof EntityRefused || isSent(completed, state))) {
-            return keptPending(completed, why);
-        }
-        port.report(
-                "rejects a command (its fold threw) command=" + failure.command() + " index=" + entry.index(), cause);
-        return aborted(entry.payload(), Cause.FOLD_THREW, why);
-    }
-
-    /** A command from one entity to another is retried until it is applied, as it is between shards. */
-    private boolean isSent(Payload.EffectCompleted completed, AppliedState<?> state) {
-        ManagedState.Effect effect = state.managed().effects.first(completed.key());
-        return effect != null && sent.includes(effect.value(), blueprint.codec());
-    }
-
-    private static Payload aborted(Payload original, Cause cause, String why) {
-        return new Payload.Aborted(original, new Reply.Aborted(cause, why));
     }
 }

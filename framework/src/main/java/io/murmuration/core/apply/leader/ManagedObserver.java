@@ -57,13 +57,13 @@ final class ManagedObserver {
     void step(boolean leads, boolean copies, ManagedView.Delivering delivering, long now) {
         long millis = Math.floorDiv(now, NANOS_PER_MILLI);
         counts = new LeaderCounts(
-                counts.fired() + (led ? state.fired() - fired : 0),
-                counts.exceptions() + (led ? state.exceptions() - exceptions : 0),
+                counts.fired() + (led ? state.counts().fired() - fired : 0),
+                counts.exceptions() + (led ? state.counts().exceptions() - exceptions : 0),
                 delivering.attempts(),
                 delivering.failures());
         led = leads;
-        fired = state.fired();
-        exceptions = state.exceptions();
+        fired = state.counts().fired();
+        exceptions = state.counts().exceptions();
 
         copyingSince = copying ? copyingSince : millis;
         copying = copies;
@@ -114,7 +114,7 @@ final class ManagedObserver {
                 state.members().featureLevel(),
                 tables.timers.count(),
                 timer == null ? 0 : Math.max(0, elapsed - timer.dueMillis()),
-                state.fired(),
+                state.counts().fired(),
                 tables.effects.count(),
                 tables.effects.bytes(),
                 effect == null ? 0 : effect.ageMillis(elapsed, wallClock),
@@ -122,7 +122,7 @@ final class ManagedObserver {
                 tables.keys.count(),
                 tables.keys.bytes(),
                 Math.min(keyMillis, tables.keys.retention().millis()),
-                state.exceptions(),
+                state.counts().exceptions(),
                 !options.effects().isEmpty(),
                 options.rejectsOnException(),
                 new ManagedView.Waits(

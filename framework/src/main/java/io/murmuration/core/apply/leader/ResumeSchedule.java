@@ -75,10 +75,10 @@ final class ResumeSchedule {
     /** Returns the entries to append now. */
     List<Payload> step() {
         if (wave > 0) {
-            if (state.resumes() - appliedBefore < wave) {
+            if (state.counts().resumes() - appliedBefore < wave) {
                 return List.of();
             }
-            int used = (int) (wave - (state.unusedResumes() - unusedBefore));
+            int used = (int) (wave - (state.counts().unusedResumes() - unusedBefore));
             waveMax = Math.max(1, Math.min(used == wave ? 2 * used : used, WAVE_MAX));
             wave = 0;
         }
@@ -106,8 +106,8 @@ final class ResumeSchedule {
             }
         }
         wave = entries.size();
-        appliedBefore = state.resumes();
-        unusedBefore = state.unusedResumes();
+        appliedBefore = state.counts().resumes();
+        unusedBefore = state.counts().unusedResumes();
         return entries;
     }
 }

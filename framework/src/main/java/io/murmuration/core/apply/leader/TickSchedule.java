@@ -1,6 +1,7 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.EntryCounts;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.model.ManagedState;
@@ -19,7 +20,7 @@ public final class TickSchedule {
     static final int OUTSTANDING_MAX = 4_096;
 
     private final AppliedState<?> state;
-    /** What {@link AppliedState#ticks} will be when all requested ticks are applied. */
+    /** What {@link EntryCounts#ticks} will be when all requested ticks are applied. */
     private long requested;
 
     private long wakeAt = Deadline.NEVER;
@@ -27,16 +28,16 @@ public final class TickSchedule {
     /** Starts once the leader's first entry is applied, so that all later ticks are its own. */
     TickSchedule(AppliedState<?> state) {
         this.state = state;
-        this.requested = state.ticks();
+        this.requested = state.counts().ticks();
     }
 
     /** Returns how many ticks must be appended now. */
     int step(long now, long millis) {
         wakeAt = Deadline.NEVER;
         ManagedState.Timer first = state.managed().timers.first();
-        int outstanding = (int) (requested - state.ticks());
+        int outstanding = (int) (requested - state.counts().ticks());
         FeedRows feed = state.feed();
-        boolean ages = (state.holdsTimers() && state.managed().effects.count() > 0)
+        boolean ages = (state.rules().agesEffects() && state.managed().effects.count() > 0)
                 || (feed != null && feed.count() > 0)
                 || state.expiry().needsTime();
         if ((first == null && !ages) || outstanding > OUTSTANDING_MAX / 2) {

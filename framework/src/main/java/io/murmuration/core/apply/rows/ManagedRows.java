@@ -1,14 +1,13 @@
 package io.murmuration.core.apply.rows;
 
+import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,17 +21,15 @@ public final class ManagedRows {
     private static final byte[] NO_OWNER = {};
     private static final int PAGE_NAMES = 128;
 
-    private final Supplier<RowTable> table;
-    private final Consumer<RowTable> changed;
+    private final EntityStore store;
 
     private long index;
     private long writtenBytes;
     private byte[] owner = NO_OWNER;
     private boolean hasMarkers;
 
-    public ManagedRows(Supplier<RowTable> table, Consumer<RowTable> changed) {
-        this.table = table;
-        this.changed = changed;
+    public ManagedRows(EntityStore store) {
+        this.store = store;
     }
 
     /** A snapshot has replaced the table. */
@@ -57,8 +54,8 @@ public final class ManagedRows {
      * a table is unreadable once a later one is written.
      */
     public void advanceIndex() {
-        if (table.get().index() < index) {
-            changed.accept(table.get().repeat(new RowTable.Edit(RowKind.KEY.key(), 0, null), index));
+        if (store.table().index() < index) {
+            store.apply(new RowTable.Edit(RowKind.KEY.key(), 0, null), index);
         }
     }
 
@@ -73,7 +70,7 @@ public final class ManagedRows {
 
     /** Returns a row, which {@linkplain Row#isDeleted is deleted} if there is none. */
     Row get(byte[] key) {
-        return new Row(key, table.get().valueOf(key));
+        return new Row(key, store.table().valueOf(key));
     }
 
     void insert(byte[] key, byte[] value) {
@@ -91,7 +88,7 @@ public final class ManagedRows {
         }
         RowTable.Edit edit = new RowTable.Edit(row.key(), row.value().length, value);
         writtenBytes += edit.bytes();
-        changed.accept(table.get().repeat(edit, index));
+        store.apply(edit, index);
     }
 
     /**
@@ -108,7 +105,7 @@ public final class ManagedRows {
     /** Visits the rows with a prefix that follow a key, until the visitor returns false. Returns that row, or null. */
     @Nullable
     Row scan(byte[] prefix, byte[] after, Predicate<Row> continues) {
-        try (RowCursor cursor = table.get().cursor(Arrays.copyOf(after, after.length + 1))) {
+        try (RowCursor cursor = store.table().cursor(Arrays.copyOf(after, after.length + 1))) {
             for (Row row = cursor.next(); row != null && hasPrefix(row.key(), prefix); row = cursor.next()) {
                 if (!continues.test(row)) {
                     return row;

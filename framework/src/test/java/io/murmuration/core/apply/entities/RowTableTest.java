@@ -45,7 +45,7 @@ final class RowTableTest {
                 (self, method, none) -> answers.get(method.getName()));
         RowTable table = RowTable.empty(new TestCodec(), 0)
                 .over(disk, 1, 100)
-                .repeat(new RowTable.Edit(key, stored.length, changed), 5);
+                .applyEdit(new RowTable.Edit(key, stored.length, changed), 5);
 
         answers.put("writingIndex", 5L);
         assertThat(table.trimmed().valueOf(key)).isEqualTo(changed);
@@ -102,7 +102,7 @@ final class RowTableTest {
             int number = random.nextInt(300);
             boolean adds = random.nextInt(30) == 0;
             boolean existed = adds ? !model.add(number) : model.remove(number);
-            table = table.repeat(
+            table = table.applyEdit(
                     new RowTable.Edit(key(number), existed ? Integer.BYTES : 0, adds ? key(1) : Row.DELETED), step);
             int from = random.nextInt(300);
             int until = random.nextInt(from, 301);

@@ -2,6 +2,7 @@ package io.murmuration.core.apply.rows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.apply.tables.HeapEffects;
@@ -38,12 +39,8 @@ class ManagedRowsTest {
     private static final MachineOptions.Backlog LIMIT = new MachineOptions.Backlog(200, 1 << 20);
     private static final List<String> ODD_KEYS = List.of("", "\uD800", "k".repeat(70_000), "sha256:x", "k1\0", "é😀");
 
-    private RowTable table = RowTable.empty(new NoCodec(), 0);
-    private int writes;
-    private final ManagedRows rows = new ManagedRows(() -> table, next -> {
-        table = next;
-        writes++;
-    });
+    private final EntityStore store = new EntityStore(RowTable.empty(new NoCodec(), 0));
+    private final ManagedRows rows = new ManagedRows(store);
 
     private static final class NoCodec implements Codec {
         @Override
@@ -73,7 +70,7 @@ class ManagedRowsTest {
 
     private void assertOnlyMarkersRemain() {
         assertThat(stored()).hasSize(RowKind.values().length);
-        assertThat(table.size()).isZero();
+        assertThat(store.table().size()).isZero();
     }
 
     @ParameterizedTest
@@ -246,14 +243,16 @@ class ManagedRowsTest {
             keys.add(new ManagedState.Key("k" + step, step, step, 0, Reply.Replied.VOID));
             timers.adopt(new Timer("k" + step, 0, 0, value(step), new SetAside("why")));
         }
-        writes = 0;
+        rows.begin(1);
         keys.retain(new Retention(1, 4_096));
         keys.at(2);
         keys.add(new ManagedState.Key("k500", 0, 1_000, 2, Reply.Replied.VOID));
         keys.deleteDropped();
         timers.retryAll();
 
-        assertThat(writes).isLessThan(40);
+        assertThat(rows.writtenBytes())
+                .as("fewer than 40 writes")
+                .isLessThan(40 * new RowTable.Edit(new byte[0], 0, null).bytes());
         assertThat(keys.copy()).map(ManagedState.Key::key).containsExactly("k500");
         assertThat(timers.due(0, 1_000)).isEqualTo(1_000);
     }

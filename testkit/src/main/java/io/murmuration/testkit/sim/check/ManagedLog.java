@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.check;
 
 import io.murmuration.core.apply.DiscardedRequests;
-import io.murmuration.core.apply.GrowthCheck;
 import io.murmuration.core.apply.LogTime;
-import io.murmuration.core.apply.SentCommands;
+import io.murmuration.core.apply.leader.GrowthCheck;
+import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
 import io.murmuration.core.model.Encoded;
@@ -21,7 +21,6 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Carrier;
-import io.murmuration.machine.internal.EntityRows;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
@@ -329,7 +328,7 @@ final class ManagedLog {
                                                     .why()
                                                     .startsWith(GrowthCheck.REFUSAL))
                                     || (group.hasEntities()
-                                            && throwsIn(group.machine(), (Command<?>) timer.command(), meta)),
+                                            && throwsIn(group.machine(), state, (Command<?>) timer.command(), meta)),
                     Invariant.TIMER_ONCE,
                     () -> entry.id() + " sets " + timer + " aside, although every release reads it.");
         } else {
@@ -445,7 +444,7 @@ final class ManagedLog {
         StateMachine<?> release = group.releases().get(group.releases().size() - 1);
         Command<?> command = Objects.requireNonNull(release.options().upgrade()).command(model.version, version);
         Meta meta = time.meta(entry.index(), entry.term(), id, version);
-        if (command == null || !EntityRows.withoutRows(() -> throwsIn(release, command, meta))) {
+        if (command == null || !throwsIn(release, WithoutRows.of(state), command, meta)) {
             return false;
         }
         model.schedule(new Timer("//version/" + version, time.elapsedMillis(), command));
@@ -512,16 +511,16 @@ final class ManagedLog {
     private void requireThrows(Entry entry, Command<?> command) {
         Meta meta = time.meta(entry.index(), entry.term(), id, model.version);
         require(
-                group.releases().stream().anyMatch(release -> throwsIn(release, command, meta)),
+                group.releases().stream().anyMatch(release -> throwsIn(release, state, command, meta)),
                 Invariant.REJECTION_STANDS,
                 () -> command + " was rejected at " + entry.id() + ", but its fold does not throw there.");
     }
 
     @SuppressWarnings("unchecked") // all releases have the same type of state
-    private <S> boolean throwsIn(StateMachine<S> release, Command<?> command, Meta meta) {
+    private <S> boolean throwsIn(StateMachine<S> release, Object before, Command<?> command, Meta meta) {
         Applied<S, ?> result;
         try {
-            result = release.spi().unobserved().apply((S) state, command, meta);
+            result = release.spi().unobserved().apply((S) before, command, meta);
         } catch (Throwable thrown) {
             return true;
         }

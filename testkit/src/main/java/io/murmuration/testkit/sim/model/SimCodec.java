@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.model;
 
 import io.murmuration.codec.GroupDigests;
-import io.murmuration.core.apply.SentCommands;
+import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Codec.CodecException;

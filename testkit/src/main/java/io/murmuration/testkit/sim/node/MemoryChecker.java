@@ -67,7 +67,7 @@ final class MemoryChecker {
     }
 
     private static boolean canEvict(Machine<?> machine) {
-        return machine.appliedState().holdsTimers()
+        return machine.appliedState().rules().evictsRepliesLocally()
                 && machine.sessions().contents().stream()
                         .flatMap(session -> session.outcomes().stream())
                         .anyMatch(outcome -> ReplyLimits.size(outcome.reply()) > PLACEHOLDER_BYTES);

@@ -7,7 +7,7 @@ import io.murmuration.EffectHandler;
 import io.murmuration.Group;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.NestedStages;
-import io.murmuration.core.apply.SentCommands;
+import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;

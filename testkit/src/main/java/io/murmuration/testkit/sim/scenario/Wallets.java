@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.scenario;
 
 import io.murmuration.Delivery;
-import io.murmuration.core.apply.SentCommands;
+import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;

@@ -1,5 +1,6 @@
-package io.murmuration.core.apply;
+package io.murmuration.core.apply.leader;
 
+import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.text.Remedy;
@@ -28,9 +29,6 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
     /** The default and the maximum of {@code murmuration.command-bytes-max}. */
     public static final int BYTES_MAX = 128 << 10;
 
-    /** Refuses nothing, as committed entries require. */
-    static final SentCommands UNCHECKED = new SentCommands(effect -> null, Integer.MAX_VALUE);
-
     /** For a machine that sends commands only to other groups. */
     public static SentCommands relayed(int bytesMax) {
         return new SentCommands(SentCommands::largestAttempt, bytesMax);
@@ -53,31 +51,33 @@ public record SentCommands(Function<Object, @Nullable Object> received, int byte
         return effect instanceof Relayed<?> relayed ? relayed.withSenderFill(Integer.MAX_VALUE) : null;
     }
 
-    /** Throws {@link SentTooLarge} if a fold has sent a command that could never be delivered. */
-    void requireDeliverable(List<ManagedTables.Prepared> actions, Codec codec) {
+    /** Says why a command that a fold has sent could never be delivered, or returns null. */
+    @Nullable
+    String whyTooLarge(List<ManagedTables.Prepared> actions, Codec codec) {
         for (int at = 0; at < actions.size(); at++) {
             ManagedTables.Prepared each = actions.get(at);
             if (each.value() != null && each.action() instanceof Action.Emit emit) {
                 if (each.value().size() > bytesMax / 2 && Carrier.in(emit.effect()) instanceof Request<?> request) {
-                    throw new SentTooLarge(String.format(
+                    return String.format(
                             Locale.ROOT,
                             "The command was not applied, because it requests a %s of %,d bytes, which exceeds"
                                     + " half of murmuration.command-bytes-max (%,d). Send several smaller requests.",
                             request.commandType().getSimpleName(),
                             each.value().size(),
-                            bytesMax));
+                            bytesMax);
                 }
                 // The logged form differs by little, so most commands need no second encoding.
                 Object command = each.value().size() > bytesMax / 2 ? received.apply(emit.effect()) : null;
                 String excess = command == null ? null : excess(command, codec);
                 if (excess != null) {
-                    throw new SentTooLarge("The command was not applied, because it sends " + excess
+                    return "The command was not applied, because it sends " + excess
                             + (Carrier.in(emit.effect()) == null
                                     ? ". Send several smaller commands."
-                                    : ". Return a smaller reply."));
+                                    : ". Return a smaller reply.");
                 }
             }
         }
+        return null;
     }
 
     /** Says why a stored effect cannot be delivered, and what to do; null if it can be, or is not a sent command. */

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * table holds beyond the applied one, so one limit bounds both. At that limit, dry runs wait if the table is on disk.
  * Otherwise they continue, and their entries are folded again. Not thread-safe.
  */
-public final class KeptFolds {
+public final class KeptChanges {
     /** The limit for a table in the heap. */
     private static final long HEAP_TABLE_BYTES_MAX = 512 << 10;
 
     private final AppliedState<?> committed;
-    private final ArrayDeque<KeptFold> folds = new ArrayDeque<>(0);
+    private final ArrayDeque<Change> changes = new ArrayDeque<>(0);
     private final ArrayDeque<WrittenRows> rows = new ArrayDeque<>(0);
     private long bytes;
     private long rowBytes;
@@ -24,7 +24,7 @@ public final class KeptFolds {
 
     private record WrittenRows(long index, long bytes) {}
 
-    KeptFolds(AppliedState<?> committed) {
+    KeptChanges(AppliedState<?> committed) {
         this.committed = committed;
     }
 
@@ -34,16 +34,18 @@ public final class KeptFolds {
     }
 
     /** A state that later dry runs may modify is not {@code shareable}, so its results are only counted. */
-    void add(KeptFold fold, boolean shareable) {
-        reusable &= shareable;
+    public void add(Change evaluated, boolean shareable) {
+        reusable &= shareable && evaluated.fold().table() != null;
         if (bytes < HEAP_TABLE_BYTES_MAX || disk() != null) {
-            folds.add(fold);
-            bytes += fold.bytes();
+            ResultTracker results = committed.results();
+            Change change = evaluated.withoutDecoded(results == null ? null : results.sumsOf(evaluated));
+            changes.add(change);
+            bytes += change.bytes();
         }
     }
 
     /** Counts the rows of timers, effects and keys that a dry run has written. Applying its entry writes them again. */
-    void addRows(long index, long written) {
+    public void addRows(long index, long written) {
         if (written > 0) {
             rows.add(new WrittenRows(index, written));
             rowBytes += written;
@@ -52,13 +54,13 @@ public final class KeptFolds {
 
     /** Removes the results up to an entry, and returns its own if that can be used. */
     @Nullable
-    KeptFold take(EntryId id) {
+    Change take(EntryId id) {
         while (!rows.isEmpty() && rows.element().index() <= id.index()) {
             rowBytes -= rows.remove().bytes();
         }
-        KeptFold last = null;
-        while (!folds.isEmpty() && folds.element().meta().index() <= id.index()) {
-            last = folds.remove();
+        Change last = null;
+        while (!changes.isEmpty() && changes.element().meta().index() <= id.index()) {
+            last = changes.remove();
             bytes -= last.bytes();
         }
         return reusable
@@ -71,7 +73,7 @@ public final class KeptFolds {
 
     /** Must be called before any other command can get the index and term of a kept result. */
     public void clear() {
-        folds.clear();
+        changes.clear();
         bytes = 0;
         rows.clear();
         rowBytes = 0;
@@ -86,7 +88,7 @@ public final class KeptFolds {
 
     /** The size of all results but the newest, which alone may exceed the limit. */
     public long earlierBytes() {
-        return folds.isEmpty() ? 0 : bytes - folds.getLast().bytes();
+        return changes.isEmpty() ? 0 : bytes - changes.getLast().bytes();
     }
 
     public long bytes() {

@@ -1,5 +1,6 @@
-package io.murmuration.core.apply;
+package io.murmuration.core.apply.leader;
 
+import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.machine.Action;
 import java.util.List;
@@ -14,10 +15,6 @@ final class EventLimits {
     private static final int OVERHEAD_BYTES = 64;
 
     private EventLimits() {}
-
-    static boolean publishes(List<ManagedTables.Prepared> actions) {
-        return actions.stream().anyMatch(each -> each.action() instanceof Action.Publish);
-    }
 
     /** Says why a fold with these actions is refused, or returns null. */
     static @Nullable String whyRefused(List<ManagedTables.Prepared> actions, boolean activated) {

@@ -1,11 +1,13 @@
-package io.murmuration.core.apply;
+package io.murmuration.core.apply.leader;
 
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.DataRoom;
+import io.murmuration.core.apply.HeapData;
+import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.entities.RowTable;
-import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.KeyedCommand;
-import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Action;
-import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Maintenance;
@@ -26,41 +28,27 @@ public final class GrowthCheck {
 
     private static final long DUPLICATED_BYTES_MIN = 64 << 10;
 
-    /** Ends the dry run of such a command. */
-    public static final class NoRoom extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        NoRoom(String why) {
-            super(REFUSAL + why, null, false, false);
-        }
-    }
-
     private final DataRoom room;
     private final boolean keysYield;
-    private @Nullable Encoded command;
 
     /** What dry runs have written. The applied state may hold its own copy of that. */
     private long duplicatedBytes;
 
-    public GrowthCheck(DataRoom room, MachineOptions options) {
+    GrowthCheck(DataRoom room, MachineOptions options) {
         this.keysYield = HeapData.keysYield(options);
         this.room = room;
     }
 
-    /** Announces the entry that is folded next. */
-    public void next(Payload payload) {
-        command = payload instanceof Payload.Proposed proposed ? proposed.command() : null;
-    }
-
     /** Whether dry runs should start from the applied state again, to share its objects. */
-    public boolean needsFreshCopy(AppliedState<?> applied) {
+    boolean needsFreshCopy(AppliedState<?> applied) {
         return duplicatedBytes > Math.max(DUPLICATED_BYTES_MIN, HeapData.of(applied) / 8) && room.isScarce();
     }
 
-    /** Throws {@link NoRoom}. It is called before the fold's result takes effect. */
-    void admit(
-            AppliedState<?> before, Command<?> folded, @Nullable Object after, List<ManagedTables.Prepared> actions) {
-        RowTable table = after == null ? null : RowTable.of(after);
+    /** Checks a command from a caller or another shard, and counts what it adds if there is room. */
+    @Nullable
+    Refusal checkCommand(AppliedState<?> before, @Nullable KeyedCommand keyed, Change change) {
+        List<ManagedTables.Prepared> actions = change.actions();
+        RowTable table = change.fold().table();
         long growth = HeapData.of(table) - HeapData.of(before.table());
         long written = 0;
         if (HeapData.holdsItems(before)) {
@@ -69,51 +57,52 @@ public final class GrowthCheck {
             duplicatedBytes += table == null ? 0 : addedBy(actions, true);
             growth += written - removedBy(actions, before.managed());
             // A key must not keep its command from freeing memory.
-            long keys = growth < 0 ? 0 : keyBytes();
+            long keys = growth < 0 ? 0 : keyBytes(keyed);
             written += keys;
             // At the limit of the retention, a new key replaces the oldest.
             growth += !keysYield && before.managed().keys.hasRoom(keys, Long.MAX_VALUE) ? keys : 0;
         }
         // Only its delivery frees a sent command, so it has a reserve beyond the limit.
-        boolean exempt = folded instanceof Relayed<?> && !room.isOverfull();
+        boolean exempt = change.fold().command() instanceof Relayed<?> && !room.isOverfull();
         String why = !exempt && growth > 0 ? room.growTo(HeapData.of(before) + growth) : null;
         if (why != null) {
-            throw new NoRoom(why);
+            return new Refusal(FailureCause.NO_MEMORY, REFUSAL + why);
         }
-        RowTable.Write write = table == null || table.backing() != null
-                ? null
-                : table.writeAt(before.applied().index() + 1);
         duplicatedBytes += written;
-        for (; write != null; write = write.earlier()) {
-            duplicatedBytes += write.edit().bytes();
+        if (table != null && table.backing() == null) {
+            for (int at = 0; at < change.edits().size(); at++) {
+                duplicatedBytes += change.edits().get(at).bytes();
+            }
         }
+        return null;
     }
 
     /**
-     * Like {@link #admit}, for a timer or the result of an effect, a chain of which could add rows without end. They
-     * may use the reserve of sent commands, but the build of an index may not.
+     * Like {@link #checkCommand}, for a timer or the result of an effect, a chain of which could add rows without end.
+     * They may use the reserve of sent commands, but the build of an index may not.
      */
-    void admitRows(AppliedState<?> before, Command<?> folded, @Nullable Object after) {
-        RowTable table = after == null ? null : RowTable.of(after);
+    @Nullable
+    Refusal checkRows(AppliedState<?> before, Change change) {
+        RowTable table = change.fold().table();
         if (table == null || table.backing() != null) {
-            return;
+            return null;
         }
-        long written = KeptFold.editsOf(table, before.applied().index() + 1).stream()
+        long written = change.edits().stream()
                 .filter(edit -> CellKeys.isBelowEntity(edit.key()))
                 .mapToLong(RowTable.Edit::bytes)
                 .sum();
         long growth = HeapData.of(table) - HeapData.of(before.table());
-        String why = written > 0 && growth > 0 && (folded == Maintenance.INDEX || room.isOverfull())
+        String why = written > 0 && growth > 0 && (change.fold().command() == Maintenance.INDEX || room.isOverfull())
                 ? room.growTo(HeapData.of(before) + growth)
                 : null;
         if (why != null) {
-            throw new NoRoom(why);
+            return new Refusal(FailureCause.NO_MEMORY, REFUSAL + why);
         }
         duplicatedBytes += written;
+        return null;
     }
 
-    private long keyBytes() {
-        KeyedCommand keyed = command == null ? null : KeyedCommand.of(command);
+    private static long keyBytes(@Nullable KeyedCommand keyed) {
         return keyed == null
                 ? 0
                 : keyed.retained().stream()

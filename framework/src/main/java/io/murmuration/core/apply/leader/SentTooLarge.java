@@ -1,6 +1,6 @@
-package io.murmuration.core.apply;
+package io.murmuration.core.apply.leader;
 
-/** Ends the dry run of a fold that would send a command that no group accepts. */
+/** Describes the refusal of a fold that would send a command that no group accepts. */
 public final class SentTooLarge extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,0 +1,80 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Members;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.spi.EntityRefused;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies a new configuration, which may activate a feature level or a machine version. Such an entry has no dry run
+ * and cannot be refused, so work that needs admission is left to a timer.
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+final class Activation {
+    private Activation() {}
+
+    /** The version never falls, although the configuration of a restored group starts again at 0. */
+    static void apply(AppliedState<?> state, PreparedEntry next, Members members) {
+        Blueprint<?> blueprint = state.blueprint();
+        ManagedTables managed = state.managed();
+        LevelRules rules = state.rules().at(members.featureLevel());
+        int from = managed.version;
+        Change migration = null;
+        if (members.machineVersion() > from) {
+            Encoded upgrade = MachineVersions.upgrade(
+                    blueprint.group(),
+                    next.index(),
+                    blueprint.machine(),
+                    blueprint.codec(),
+                    from,
+                    members.machineVersion());
+            managed.version = members.machineVersion();
+            state.history().version(managed.version);
+            migration = upgrade == null ? null : migration(state, next, upgrade, rules);
+        }
+        // The reply is not hashed, so a later release may add an upgrade command that does nothing for this version.
+        state.outcomes().add(next, OutcomeChain.Kind.MEMBERS, 0);
+        if (migration != null) {
+            ResultTracker results = state.results();
+            if (results != null) {
+                results.upgraded(next.index(), migration.fold().result());
+            }
+            state.install(next, migration);
+            state.perform(migration);
+        }
+        boolean activates = managed.version > from || !state.rules().storesRows();
+        if (activates && rules.storesRows() && Maintenance.changesIndices(state.state(), managed.version)) {
+            managed.timers.schedule(
+                    Maintenance.INDEX.timer().key(),
+                    next.time().elapsedMillis(),
+                    blueprint.codec().encode(Maintenance.INDEX));
+        }
+        state.configure(members);
+    }
+
+    /** Every shard of a service gets the migration, but only one has its entity. */
+    private static @Nullable Change migration(
+            AppliedState<?> state, PreparedEntry next, Encoded upgrade, LevelRules rules) {
+        try {
+            Change change =
+                    state.evaluator().evaluate(next, upgrade, state.foldRules().withoutRows());
+            if (rules.allowsEvents()
+                    || change.actions().stream().noneMatch(each -> each.action() instanceof Action.Publish)) {
+                return change;
+            }
+        } catch (FoldFailed failure) {
+            if (failure.getCause() instanceof EntityRefused refused && refused.isElsewhere()) {
+                return null;
+            }
+            if (!Refusals.isOfInput(failure.getCause())) {
+                throw failure;
+            }
+        }
+        ManagedTables managed = state.managed();
+        managed.timers.schedule("//version/" + managed.version, next.time().elapsedMillis(), upgrade);
+        return null;
+    }
+}

@@ -1,0 +1,75 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.tables.ReplyLimits;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.spi.EntityState;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a fold, before it takes effect. The {@link Evaluator} makes it, the leader alone admits it, and every
+ * replica applies it.
+ *
+ * @param state the application's next state. That of entities counts only for its wrappers, such as a shard's mailbox
+ * @param edits the fold's writes to the entity store, oldest first
+ * @param actions they are not edits, because their rows differ between replicas
+ * @param decoded null in a change that is kept until its commit
+ * @param sums in a kept change, the digests of the decoded values, if the replay check is active
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public record Change(
+        Meta meta,
+        Encoded command,
+        Object state,
+        List<RowTable.Edit> edits,
+        ReplyEncoder.CommandResult result,
+        List<ManagedTables.Prepared> actions,
+        @Nullable Decoded decoded,
+        @Nullable ResultSums sums) {
+    private static final int OVERHEAD_BYTES = 320;
+    private static final int ACTION_OVERHEAD_BYTES = 96;
+    private static final int EXCEPTION_BYTES = 4 << 10;
+
+    /**
+     * What the fold has received and returned.
+     *
+     * @param table the entity store with the edits, which saves making them again; null for a plain state
+     */
+    public record Decoded(
+            Command<?> command,
+            Applied<?, ?> result,
+            @Nullable RowTable table) {}
+
+    /** The decoded values of a change that was just evaluated. */
+    public Decoded fold() {
+        return Objects.requireNonNull(decoded);
+    }
+
+    /** The same change of entities without its table, entities and reply, whose size no budget counts. */
+    Change withoutDecoded(@Nullable ResultSums digests) {
+        return new Change(meta, command, EntityState.withoutTable(state), edits, result, actions, null, digests);
+    }
+
+    /** The approximate heap that a kept change takes. An action is held both decoded and encoded. */
+    long bytes() {
+        long bytes = (long) OVERHEAD_BYTES + command.size() + ReplyLimits.size(result.reply());
+        for (int at = 0; at < edits.size(); at++) {
+            bytes += edits.get(at).bytes();
+        }
+        for (ManagedTables.Prepared action : actions) {
+            bytes += ACTION_OVERHEAD_BYTES
+                    + (action.value() == null ? 0 : 2L * action.value().size());
+        }
+        if (result.loss() != null) {
+            Encoded refused = result.loss().cause() instanceof Codec.CodecException e ? e.refused() : null;
+            bytes += EXCEPTION_BYTES + (refused == null ? 0 : refused.size());
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,140 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Keys;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.Refusals;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+
+/**
+ * Runs the application's folds, and encodes what they return. It changes nothing, unless a fold modifies a mutable
+ * plain state. Not thread-safe; on the hot path.
+ */
+public final class Evaluator<S> {
+    private final AppliedState<S> state;
+    private final String group;
+    private final UUID groupId;
+    private final StateMachine<S> machine;
+    private final Codec codec;
+    private final ReplyEncoder replies;
+    private final boolean observed;
+
+    Evaluator(Blueprint<S> blueprint, AppliedState<S> state) {
+        this.state = state;
+        this.group = blueprint.group();
+        this.groupId = blueprint.id();
+        this.machine = blueprint.machine();
+        this.codec = blueprint.codec();
+        this.replies = new ReplyEncoder(machine, codec, state.outcomes());
+        this.observed = !machine.equals(machine.spi().unobserved());
+    }
+
+    /**
+     * Evaluates the command of an entry that has one.
+     *
+     * @throws FoldFailed if it cannot be decoded, or its fold throws
+     * @throws TableFailed if a row cannot be read from the disk
+     */
+    public Change evaluate(PreparedEntry next) {
+        ManagedState.Timer timer = next.timer();
+        Encoded command = timer == null ? Objects.requireNonNull(next.command()) : commandOf(timer, next.index());
+        return evaluate(next, command, state.foldRules());
+    }
+
+    Change evaluate(PreparedEntry next, Encoded encoded, FoldRules rules) {
+        Meta meta = next.time()
+                .meta(
+                        next.index(),
+                        next.entry().term(),
+                        groupId,
+                        state.managed().version,
+                        state.rules().level());
+        Command<?> command = decode(encoded, meta);
+        Applied<S, ?> result = fold(command, meta, rules);
+        List<ManagedTables.Prepared> actions;
+        try {
+            actions = ManagedTables.prepare(result.actions(), codec, state.outcomes());
+        } catch (Throwable thrown) {
+            throw failure(command, meta, thrown);
+        }
+        Object after = Objects.requireNonNull(result.state());
+        RowTable table = RowTable.of(after);
+        return new Change(
+                meta,
+                encoded,
+                after,
+                table == null ? List.of() : table.editsAt(meta.index()),
+                replies.outcome(command, result),
+                actions,
+                new Change.Decoded(command, result, table),
+                null);
+    }
+
+    /** Folds a kept change's command again for any observers, because they receive decoded values. */
+    void showToObservers(Change kept) {
+        if (observed) {
+            var unused = fold(decode(kept.command(), kept.meta()), kept.meta(), state.foldRules());
+        }
+    }
+
+    private Applied<S, ?> fold(Command<?> command, Meta meta, FoldRules rules) {
+        S before = state.stateUnder(rules);
+        try {
+            return state.rules().allowsAnyKey()
+                    ? machine.apply(before, command, meta)
+                    : Keys.restricted(() -> machine.apply(before, command, meta));
+        } catch (Throwable thrown) { // includes the checked exceptions of Kotlin, Scala and Lombok, and Errors
+            throw failure(command, meta, thrown);
+        }
+    }
+
+    private RuntimeException failure(Command<?> command, Meta meta, Throwable thrown) {
+        if (thrown instanceof OutOfMemoryError || thrown instanceof InternalError || thrown instanceof UnknownError) {
+            throw (Error) thrown; // ends the process
+        }
+        // A disk error says nothing about the command, so a dry run must not reject it.
+        return thrown instanceof TableFailed disk ? disk : FoldFailed.threw(group, meta.index(), command, thrown);
+    }
+
+    private Encoded commandOf(ManagedState.Timer timer, long index) {
+        try {
+            return DiscardedRequests.commandOf(timer, codec);
+        } catch (Codec.CodecException unreadable) {
+            throw new FoldFailed(
+                    group,
+                    index,
+                    timer.command().manifest(),
+                    "could not be decoded",
+                    Refusals.of(String.valueOf(unreadable.getMessage()), unreadable));
+        }
+    }
+
+    private Command<?> decode(Encoded encoded, Meta meta) {
+        String manifest = encoded.manifest();
+        try {
+            if (codec.decode(encoded) instanceof Command<?> command) {
+                return command;
+            }
+        } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
+            throw fatal;
+        } catch (Throwable thrown) {
+            throw new FoldFailed(group, meta.index(), manifest, "could not be decoded", thrown);
+        }
+        throw new FoldFailed(
+                group,
+                meta.index(),
+                manifest,
+                "could not be folded",
+                new IllegalArgumentException("the decoded value is not a Command"));
+    }
+}

@@ -1,0 +1,80 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.internal.FoldRules;
+
+/**
+ * Names what a {@link FeatureLevel} changes about evaluating, admitting and applying an entry. Replay depends on it, so
+ * the rules of a released level must never change.
+ *
+ * @param standalone whether the Machine belongs to no group. It then has no log of an earlier release, and usually no
+ *     feature level
+ */
+public record LevelRules(int level, boolean standalone) {
+
+    /** Whether a session's number includes a hash of its Gateway, so that it stays distinct after a rollback. */
+    boolean hashesSessions() {
+        return level >= FeatureLevel.SHARD_HISTORIES;
+    }
+
+    /** Whether a command from another shard may say how full its sender's backlog is. */
+    public boolean logsSenderFill() {
+        return level >= FeatureLevel.SHARD_HISTORIES;
+    }
+
+    /** Whether a timer can be parked or set aside. */
+    public boolean holdsTimers() {
+        return level >= FeatureLevel.PENDING_WORK;
+    }
+
+    /** Whether an effect's age is measured in elapsed log time. */
+    public boolean agesEffects() {
+        return level >= FeatureLevel.PENDING_WORK;
+    }
+
+    /** Whether the key of a timer or an effect may be any text. */
+    boolean allowsAnyKey() {
+        return level >= FeatureLevel.PENDING_WORK;
+    }
+
+    /** Whether a retry with an idempotency key may have other bytes than its original, but equal contents. */
+    boolean matchesRetriesByContents() {
+        return level >= FeatureLevel.PENDING_WORK;
+    }
+
+    /** Whether each replica may evict cached replies as its memory requires. */
+    public boolean evictsRepliesLocally() {
+        return level >= FeatureLevel.PENDING_WORK;
+    }
+
+    /** Whether the size of cached replies decides which commands are applied. */
+    boolean forgetsSessionsBySize() {
+        return !evictsRepliesLocally() && !standalone;
+    }
+
+    /** Whether replicas store digests of their results, and check a replay against them. */
+    boolean checksReplay() {
+        return level >= FeatureLevel.CHECKED_REPLAY;
+    }
+
+    /** Whether the entity store also holds further kinds, tables, indices, requests, timers, effects and keys. */
+    public boolean storesRows() {
+        return level >= FeatureLevel.CHECKED_REPLAY;
+    }
+
+    public boolean allowsEvents() {
+        return foldsAt(FeatureLevel.CHECKED_REPLAY);
+    }
+
+    FoldRules ofFolds() {
+        return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.KEPT_WORK));
+    }
+
+    private boolean foldsAt(int needed) {
+        return level >= needed || (standalone && level < FeatureLevel.PENDING_WORK);
+    }
+
+    LevelRules at(int other) {
+        return new LevelRules(other, standalone);
+    }
+}

@@ -1,0 +1,88 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.apply.tables.Timers;
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The next entry, with what it refers to in the state.
+ *
+ * @param payload the entry's payload, without any decision of the leader around it
+ * @param command the command to evaluate; null if there is none, it is a duplicate, or the leader has refused it
+ * @param answered the outcome that a caller's session already has for it
+ * @param keyed a caller's command, if it has an idempotency key
+ * @param usedKey the latest use of that key
+ * @param timer the timer that it fires
+ * @param effect the effect that it completes
+ */
+public record PreparedEntry(
+        Entry entry,
+        LogTime time,
+        Payload payload,
+        @Nullable Encoded command,
+        ClientRpc.@Nullable Outcome answered,
+        @Nullable KeyedCommand keyed,
+        ManagedState.@Nullable Key usedKey,
+        ManagedState.@Nullable Timer timer,
+        ManagedState.@Nullable Effect effect) {
+
+    /** Moves a state's sessions and keys to the entry's time, and looks the entry up. It may be repeated. */
+    public static PreparedEntry of(Entry entry, AppliedState<?> state) {
+        LogTime now = state.time().at(entry.timeMillis());
+        state.begin(entry.index(), now);
+        Payload payload = entry.payload();
+        boolean admitted = false;
+        if (payload instanceof Payload.Aborted aborted) {
+            payload = aborted.original();
+        } else if (payload instanceof Payload.Held held) {
+            payload = held.original();
+        } else {
+            admitted = true;
+        }
+        ManagedTables managed = state.managed();
+        if (payload instanceof Payload.Proposed proposed) {
+            ClientRpc.Outcome answered = state.sessions().answered(proposed);
+            KeyedCommand keyed = answered == null ? KeyedCommand.of(proposed.command()) : null;
+            ManagedState.Key used = keyed == null ? null : managed.keys.firstOf(keyed.spellings());
+            boolean folds = admitted && answered == null && used == null && Intervention.of(proposed.command()) == null;
+            Encoded command = keyed == null ? proposed.command() : keyed.command();
+            return new PreparedEntry(entry, now, payload, folds ? command : null, answered, keyed, used, null, null);
+        }
+        if (payload instanceof Payload.EffectCompleted completed) {
+            ManagedState.Effect first = managed.effects.first(completed.key());
+            ManagedState.Effect effect = first == null || !first.id().equals(completed.id()) ? null : first;
+            Encoded result = admitted && effect != null ? completed.result() : null;
+            return new PreparedEntry(entry, now, payload, result, null, null, null, null, effect);
+        }
+        ManagedState.Timer timer = timerOf(payload, now, managed.timers);
+        Encoded command = admitted && timer != null ? timer.command() : null;
+        return new PreparedEntry(entry, now, payload, command, null, null, null, timer, null);
+    }
+
+    private static ManagedState.@Nullable Timer timerOf(Payload payload, LogTime now, Timers timers) {
+        if (payload instanceof Payload.Resume resume) {
+            return timers.firstIn(resume.queue());
+        }
+        ManagedState.Timer timer = payload instanceof Payload.Tick ? timers.first() : null;
+        return timer == null || timer.dueMillis() > now.elapsedMillis() ? null : timer;
+    }
+
+    public long index() {
+        return entry.index();
+    }
+
+    Reply.@Nullable Aborted aborted() {
+        return entry.payload() instanceof Payload.Aborted decision ? decision.reply() : null;
+    }
+
+    ManagedState.@Nullable Hold hold() {
+        return entry.payload() instanceof Payload.Held decision ? decision.hold() : null;
+    }
+}

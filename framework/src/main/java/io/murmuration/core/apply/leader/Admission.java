@@ -1,0 +1,120 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.tables.IdempotencyKeys;
+import io.murmuration.core.apply.tables.ReplyLimits;
+import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.Payload;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.spi.EntityRefused;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks a change against every limit, before the leader logs its entry. The limits depend on this node's memory and
+ * release, so a committed entry never meets them. Not thread-safe; on the hot path.
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+final class Admission {
+    private final AppliedState<?> state;
+    private final Blueprint<?> blueprint;
+    private final SentCommands sent;
+    private final GrowthCheck growth;
+    private final BacklogCheck backlog;
+
+    /** The state is the speculative one, before each change. */
+    Admission(AppliedState<?> state, SentCommands sent, GrowthCheck growth) {
+        this.state = state;
+        this.blueprint = state.blueprint();
+        this.sent = sent;
+        this.growth = growth;
+        this.backlog = new BacklogCheck(state, sent);
+    }
+
+    /** Refuses an idempotency key that would make the group drop another early. This needs no fold. */
+    @Nullable
+    Refusal checkKey(KeyedCommand keyed, long bytesMax) {
+        IdempotencyKeys keys = state.managed().keys;
+        long bytes =
+                keyed.retained().stream().mapToLong(IdempotencyKeys::sizeOf).sum();
+        if (keys.hasRoom(bytes, bytesMax) || keys.hasRoom(bytes - keys.expiredBytes(), bytesMax)) {
+            return null;
+        }
+        return new Refusal(
+                FailureCause.KEYS_FULL,
+                String.format(
+                        Locale.ROOT,
+                        "The command was not applied, because the group retains %,d idempotency keys and has no"
+                                + " room for another. Retry when older keys have expired, or change retainingKeys.",
+                        keys.count()));
+    }
+
+    /** Returns the first limit that a change exceeds, or null. */
+    @Nullable
+    Refusal check(PreparedEntry next, Change change) {
+        boolean proposed = next.payload() instanceof Payload.Proposed;
+        Refusal refusal = proposed ? growth.checkCommand(state, next.keyed(), change) : null;
+        // A timer that cannot be set aside would be lost.
+        if (refusal == null && (next.timer() == null || state.rules().holdsTimers())) {
+            refusal = checkSent(change);
+        }
+        if (refusal == null) {
+            refusal = backlog.check(next, change);
+        }
+        if (refusal == null && !proposed) {
+            refusal = growth.checkRows(state, change);
+        }
+        return refusal == null ? checkFormats(next, change) : refusal;
+    }
+
+    private @Nullable Refusal checkSent(Change change) {
+        String why = sent.whyTooLarge(change.actions(), blueprint.codec());
+        return why == null ? null : new Refusal(FailureCause.SENT_TOO_LARGE, why, "", new SentTooLarge(why), "");
+    }
+
+    private @Nullable Refusal checkFormats(PreparedEntry next, Change change) {
+        String why = EventLimits.whyRefused(change.actions(), state.rules().allowsEvents());
+        // A member that is rolled back would take any other cell for an entity.
+        if (why == null
+                && !state.rules().storesRows()
+                && !change.edits().isEmpty()
+                && change.edits().stream().anyMatch(edit -> !CellKeys.isOfFirstKind(edit.key()))) {
+            why = "Kinds, tables, indices and requests need feature level 6. Upgrade all members,"
+                    + " and let them activate it.";
+        }
+        return why == null
+                ? null
+                : refusalOf(
+                        next,
+                        FoldFailed.threw(
+                                blueprint.group(), next.index(), change.fold().command(), Refusals.of(why)));
+    }
+
+    /** Finds the cause of a failed evaluation. */
+    Refusal refusalOf(PreparedEntry next, FoldFailed failure) {
+        Throwable thrown = failure.getCause();
+        boolean handled = blueprint.machine().options().rejectsOnException() || thrown instanceof EntityRefused;
+        String unreadable = handled && next.timer() != null && state.rules().holdsTimers()
+                ? UnreadableValues.whyNot(next.timer(), blueprint.machine(), blueprint.codec())
+                : null;
+        if (unreadable != null) {
+            return new Refusal(FailureCause.UNREADABLE, unreadable, failure);
+        }
+        if (thrown == null || !handled || !failure.foldThrew()) {
+            return new Refusal(FailureCause.UNHANDLED, failure.problem(), failure);
+        }
+        String why = ReplyLimits.truncated(
+                "The fold for " + failure.command() + " threw " + FoldFailed.describe(thrown) + ".");
+        return new Refusal(
+                thrown instanceof EntityRefused ? FailureCause.BAD_VALUE : FailureCause.FOLD_THREW, why, failure);
+    }
+
+    RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {
+        return refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
+    }
+}

@@ -1,0 +1,132 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.ManagedTables.Prepared;
+import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.tables.EffectBacklog;
+import io.murmuration.core.apply.tables.Timers;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.spi.Relayed;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether the backlog has room for the effects of a change. The limit depends on the command's origin. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+final class BacklogCheck {
+    private final AppliedState<?> state;
+    private final MachineOptions.Backlog limit;
+    private final Predicate<Encoded> isSent;
+
+    BacklogCheck(AppliedState<?> state, SentCommands sent) {
+        this.state = state;
+        this.limit = state.blueprint().machine().options().backlog();
+        this.isSent = effect -> sent.includes(effect, state.blueprint().codec());
+    }
+
+    @Nullable
+    Refusal check(PreparedEntry next, Change change) {
+        if (next.timer() != null && state.rules().holdsTimers()) {
+            String queue = queueFor(next.timer(), change.actions());
+            return queue == null ? null : new Refusal(FailureCause.BACKLOG_FULL, "", "", null, queue);
+        }
+        String why =
+                next.effect() == null ? whyFullForCommand(change) : whyFullForResult(next.effect(), change.actions());
+        if (why == null) {
+            return null;
+        }
+        return new Refusal(
+                FailureCause.BACKLOG_FULL,
+                next.effect() != null
+                        ? "The sent command was not applied, because " + why
+                        : "The command was not applied, because it emits an effect and " + why
+                                + " Retry later. Replica.explain() on the leader names an effect that is failing.");
+    }
+
+    private @Nullable String whyFullForCommand(Change change) {
+        if (!(change.fold().command() instanceof Relayed<?> relayed)) {
+            return change.actions().isEmpty() ? null : whyFull(change.actions(), this::whyFullForCaller);
+        }
+        // A node that is rolled back to 0.2.0 could not decode it, and does not decode an aborted command.
+        if (relayed.senderFill() > 0 && !state.rules().logsSenderFill()) {
+            return "the backlog of its sender is full.";
+        }
+        return whyFull(change.actions(), queue -> effects().whyFullForRelayed(queue, limit, relayed.senderFill()));
+    }
+
+    /**
+     * A handler's result may emit into a full backlog, because refusing it would keep its own effect there. A command
+     * that this group has sent to itself meets only the hard ceiling, and only if its fold sends more than the one
+     * command that it removes. Otherwise no delivery could lower the backlog.
+     */
+    private @Nullable String whyFullForResult(ManagedState.Effect effect, List<Prepared> actions) {
+        String why = whyFull(actions, queue -> effects().whyFullForRelayed(queue, limit, Long.MAX_VALUE));
+        return why != null && countSent(actions) > 1 && isSent.test(effect.value()) ? why : null;
+    }
+
+    private long countSent(List<Prepared> actions) {
+        return actions.stream()
+                .filter(each ->
+                        each.action() instanceof Action.Emit && isSent.test(Objects.requireNonNull(each.value())))
+                .count();
+    }
+
+    private static @Nullable String whyFull(List<Prepared> actions, Function<String, @Nullable String> ofQueue) {
+        for (Prepared each : actions) {
+            String why =
+                    each.action() instanceof Action.Emit emit ? ofQueue.apply(ManagedState.nameOf(emit.key())) : null;
+            if (why != null) {
+                return why;
+            }
+        }
+        return null;
+    }
+
+    /** A caller's command must not take the room of parked timers. */
+    private @Nullable String whyFullForCaller(String queue) {
+        Timers timers = state.managed().timers;
+        String why = effects().whyFull(queue, limit);
+        if (why != null || timers.parkedCount() == 0) {
+            return why;
+        }
+        if (timers.countIn(queue) > 0) {
+            return String.format(
+                    Locale.ROOT, "%,d timers wait to emit with the key \"%s\".", timers.countIn(queue), queue);
+        }
+        return effects().isNearlyFull(limit)
+                ? String.format(Locale.ROOT, "%,d timers wait for the last tenth of the backlog.", timers.parkedCount())
+                : null;
+    }
+
+    /**
+     * The name of an effect key for which a timer with these actions must be parked, or null if it may fire. Only
+     * earlier timers hold it up, so no two wait for each other.
+     */
+    private @Nullable String queueFor(ManagedState.Timer timer, List<Prepared> actions) {
+        Timers timers = state.managed().timers;
+        String found = null;
+        for (Prepared each : actions) {
+            if (each.action() instanceof Action.Emit emit) {
+                String queue = ManagedState.nameOf(emit.key());
+                boolean waits = effects().room(limit) == 0
+                        || effects().roomOf(queue, limit) == 0
+                        || timers.isBehind(timer, queue);
+                if (waits && (found == null || new ManagedState.Parked(queue).equals(timer.hold()))) {
+                    found = queue;
+                }
+            }
+        }
+        return found;
+    }
+
+    private EffectBacklog effects() {
+        return state.managed().effects;
+    }
+}

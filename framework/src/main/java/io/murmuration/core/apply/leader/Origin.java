@@ -1,0 +1,40 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.spi.Relayed;
+import java.util.Objects;
+
+/** Where a command comes from. The last three may come from this group or from another shard. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public enum Origin {
+    CALLER,
+    TIMER,
+    EFFECT_RESULT,
+    SENT_COMMAND,
+    REQUEST,
+    ANSWER;
+
+    /** It decodes the command again, so it is meant for failures. */
+    static Origin of(PreparedEntry next, SentCommands sent, Codec codec) {
+        if (next.timer() != null) {
+            return TIMER;
+        }
+        ManagedState.Effect effect = next.effect();
+        Origin ordinary = effect == null ? CALLER : EFFECT_RESULT;
+        Object value;
+        try {
+            value = codec.decode(effect == null ? Objects.requireNonNull(next.command()) : effect.value());
+        } catch (Exception | StackOverflowError | AssertionError | LinkageError unreadable) {
+            return ordinary;
+        }
+        if (effect == null ? !(value instanceof Relayed<?>) : sent.received().apply(value) == null) {
+            return ordinary;
+        }
+        Carrier<?> carrier = Carrier.in(value);
+        return carrier == null ? SENT_COMMAND : carrier instanceof Request<?> ? REQUEST : ANSWER;
+    }
+}

@@ -1,0 +1,53 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's decision not to apply a command.
+ *
+ * @param why the text for a caller or an operator
+ * @param command the class of the command, if its evaluation has failed
+ * @param thrown the exception behind it, if there is one
+ * @param queue where a timer waits if it is parked
+ */
+record Refusal(
+        FailureCause cause,
+        String why,
+        String command,
+        @Nullable Throwable thrown,
+        String queue) {
+    Refusal(FailureCause cause, String why) {
+        this(cause, why, "", null, "");
+    }
+
+    Refusal(FailureCause cause, String why, FoldFailed failure) {
+        this(cause, why, failure.command(), failure.getCause(), "");
+    }
+
+    /** Returns what to log in place of an entry. */
+    Payload payloadFor(Payload original, RefusalOutcome outcome) {
+        return switch (outcome) {
+            case OVERLOADED, FAILED, DROPPED -> aborted(original, why);
+            // No caller reads the reason, and a timer may be postponed many times.
+            case POSTPONED -> aborted(original, "");
+            case PARKED -> new Payload.Held(original, new ManagedState.Parked(queue));
+            case SET_ASIDE -> new Payload.Held(original, new ManagedState.SetAside(why));
+            // Another shard learns of it as a caller does. In this group, the completion is not logged.
+            case RETRIED -> original instanceof Payload.Proposed ? aborted(original, why) : new Payload.NoOp();
+            case STOPS -> original;
+            case EXEMPT -> throw new InvariantViolation("The cause " + cause + " cannot refuse " + original + ".");
+        };
+    }
+
+    private Payload aborted(Payload original, String text) {
+        return new Payload.Aborted(
+                original,
+                new Reply.Aborted(
+                        cause.isTemporary() ? Reply.Aborted.Cause.BACKLOG_FULL : Reply.Aborted.Cause.FOLD_THREW, text));
+    }
+}

@@ -1,0 +1,113 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.DataRoom;
+import io.murmuration.core.apply.EntryApplier;
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.Payload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's state after the entries that it has decided on, committed or not. Each command is evaluated on it,
+ * admitted, and applied to it. Not thread-safe; on the hot path.
+ */
+final class SpeculativeState {
+    private static final long REPLY_BYTES_MAX = 32 << 10;
+
+    final AppliedState<?> state;
+
+    /** Whether the application's state is mutable, so that a fold that is refused may have changed it. */
+    final boolean mutable;
+
+    private final AppliedState<?> committed;
+    private final EntryApplier applier;
+    private final GrowthCheck growth;
+    private final Admission admission;
+    private long repliesEvictedAt = -REPLY_BYTES_MAX;
+
+    /** What becomes of an entry that is not admitted. The payload is logged in its place. */
+    record Decision(PreparedEntry entry, Refusal refusal, RefusalOutcome outcome, Payload payload) {}
+
+    SpeculativeState(
+            AppliedState<?> copy, boolean mutable, AppliedState<?> committed, SentCommands sent, DataRoom room) {
+        this.state = copy;
+        this.mutable = mutable;
+        this.committed = committed;
+        // It answers no caller, so it need not recognize a retry by its contents.
+        this.applier = new EntryApplier(copy, command -> 0);
+        this.growth = new GrowthCheck(room, copy.blueprint().machine().options());
+        this.admission = new Admission(copy, sent, growth);
+    }
+
+    /**
+     * Applies the next entry or what replaces it. Returns null if the entry is admitted.
+     *
+     * @param keyBytesMax the size at which new idempotency keys are refused, or 0
+     */
+    @Nullable
+    Decision advance(Entry entry, long keyBytesMax) {
+        evictReplies();
+        PreparedEntry next = PreparedEntry.of(entry, state);
+        Refusal refusal;
+        try {
+            refusal = applyIfAdmitted(next, keyBytesMax);
+        } catch (FoldFailed failure) {
+            refusal = admission.refusalOf(next, failure);
+        }
+        if (refusal == null) {
+            return null;
+        }
+        RefusalOutcome outcome = admission.outcomeOf(next, refusal);
+        Payload payload = refusal.payloadFor(entry.payload(), outcome);
+        if (outcome != RefusalOutcome.STOPS) {
+            apply(PreparedEntry.of(new Entry(entry.id(), entry.timeMillis(), payload), state), null);
+        }
+        return new Decision(next, refusal, outcome, payload);
+    }
+
+    private @Nullable Refusal applyIfAdmitted(PreparedEntry next, long keyBytesMax) {
+        if (next.command() == null) {
+            apply(next, null);
+            return null;
+        }
+        Refusal refusal =
+                next.keyed() != null && keyBytesMax > 0 ? admission.checkKey(next.keyed(), keyBytesMax) : null;
+        if (refusal != null) {
+            return refusal;
+        }
+        Change change = state.evaluator().evaluate(next);
+        refusal = admission.check(next, change);
+        if (refusal == null) {
+            apply(next, change);
+        }
+        return refusal;
+    }
+
+    private void apply(PreparedEntry next, @Nullable Change change) {
+        if (change != null && state.table() != null) {
+            committed.kept().add(change, !mutable);
+        }
+        applier.apply(next, change, null);
+        if (state.managed().areRows()) {
+            state.rows().advanceIndex();
+            committed.kept().addRows(next.index(), state.rows().writtenBytes());
+        }
+    }
+
+    /** It answers no caller, so it needs no replies. */
+    private void evictReplies() {
+        if (state.sessions().rememberedBytes() - repliesEvictedAt >= REPLY_BYTES_MAX
+                && state.sessions().replyBytes() > REPLY_BYTES_MAX) {
+            repliesEvictedAt = state.sessions().rememberedBytes();
+            state.evictReplies(0);
+        }
+    }
+
+    /** Whether it should start from the committed state again, to share its objects. */
+    boolean needsFreshCopy() {
+        return !mutable && growth.needsFreshCopy(committed);
+    }
+}
