@@ -2,6 +2,7 @@ package io.murmuration.actor;
 
 import io.murmuration.ReplicaRole;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.core.apply.ReadHandler;
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
@@ -9,7 +10,6 @@ import io.murmuration.spi.Ancestry;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +100,6 @@ public interface GatewayMessage {
     /**
      * A read of this node's state.
      *
-     * @param query receives the state and its index; runs on the Machine's thread
      * @param local whether the read may return stale data
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
@@ -108,7 +107,7 @@ public interface GatewayMessage {
      *     null for a read function
      */
     record Read(
-            BiFunction<Object, Long, Object> query,
+            ReadHandler query,
             boolean local,
             long askedAt,
             long deadline,
@@ -116,12 +115,7 @@ public interface GatewayMessage {
             @Nullable Consumer<PendingResult> forward)
             implements Asked {
         /** A read that only this node can answer. */
-        public Read(
-                BiFunction<Object, Long, Object> query,
-                boolean local,
-                long askedAt,
-                long deadline,
-                PendingResult outcome) {
+        public Read(ReadHandler query, boolean local, long askedAt, long deadline, PendingResult outcome) {
             this(query, local, askedAt, deadline, outcome, null);
         }
     }
@@ -129,11 +123,12 @@ public interface GatewayMessage {
     /**
      * A query for another node to answer.
      *
+     * @param internal whether the outcome is an {@code IndexedReply} instead of the decoded reply
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
-     * @param outcome completed with the decoded reply
      */
-    record Query(Encoded query, long askedAt, long deadline, PendingResult outcome) implements Asked {}
+    record Query(Encoded query, boolean internal, long askedAt, long deadline, PendingResult outcome)
+            implements Asked {}
 
     /**
      * A wait for the answer to a query.

@@ -4,7 +4,7 @@ import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.Question;
-import io.murmuration.core.apply.Reader;
+import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.apply.Watcher;
 import io.murmuration.core.apply.entities.EntityScan;
 import io.murmuration.core.apply.leader.DryRunCopy;
@@ -19,6 +19,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ public sealed interface MachineMessage
      * @param index the lowest index that must be applied, or 0 to read the current state
      * @param reader receives the state, and completes the caller's result itself
      */
-    record Read(long index, Reader reader) implements Local {}
+    record Read(long index, Consumer<ReadContext> reader) implements Local {}
 
     /** From a background thread: a state has been hashed. */
     record Hashed(HashJob.Result result) implements Local {}

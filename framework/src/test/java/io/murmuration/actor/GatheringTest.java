@@ -140,7 +140,7 @@ final class GatheringTest {
     void holdsNoLocalRead() {
         boolean notified = onLoop(() -> {
             inbox.answering(20);
-            inbox.offer(new GatewayMessage.Read((state, index) -> 0, true, 0, 0, new PendingResult()));
+            inbox.offer(new GatewayMessage.Read(context -> 0, true, 0, 0, new PendingResult()));
             return gateway.hasMessages();
         });
 

@@ -201,7 +201,7 @@ final class FeedDriver implements FeedReader {
     }
 
     private void encoded(Runnable result) {
-        host.toMachine(new MachineMessage.Read(0, (state, applied) -> {
+        host.toMachine(new MachineMessage.Read(0, read -> {
             encoding = false;
             result.run();
         }));

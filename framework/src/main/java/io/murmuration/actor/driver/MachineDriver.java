@@ -16,6 +16,7 @@ import io.murmuration.core.apply.HashJob;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.Port;
+import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.apply.Reader;
 import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.apply.Told;
@@ -249,7 +250,9 @@ public final class MachineDriver implements Port {
         } else if (message instanceof MachineMessage.ForLeader m) {
             return leading.receive(m);
         } else if (message instanceof MachineMessage.Read m) {
-            return core.read(m.index(), m.reader());
+            return core.read(
+                    m.index(),
+                    (state, index) -> m.reader().accept(new ReadContext(state, index, core.appliedState(), feed)));
         } else if (message instanceof MachineMessage.Watch m) {
             return core.watches().ask(m.question());
         } else if (message instanceof ReplyPath m) {
@@ -362,9 +365,6 @@ public final class MachineDriver implements Port {
     @Override
     public void serve(Reader reader, Object state, long applied) {
         TableMemory.of(state).awaitTurn();
-        if (feed != null) {
-            reader.offerFeed(feed);
-        }
         try {
             reader.read(state, applied);
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {

@@ -204,7 +204,7 @@ final class ReplicaPurge {
     }
 
     private void resume(Runnable action) {
-        host.toMachine(new MachineMessage.Read(0, (state, applied) -> {
+        host.toMachine(new MachineMessage.Read(0, read -> {
             inBackground = false;
             action.run();
         }));

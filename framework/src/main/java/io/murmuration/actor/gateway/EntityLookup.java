@@ -1,24 +1,29 @@
 package io.murmuration.actor.gateway;
 
 import io.murmuration.DeclinedException;
-import io.murmuration.core.apply.AppliedState;
-import io.murmuration.core.apply.KeyLookup;
+import io.murmuration.core.apply.IndexedReply;
+import io.murmuration.core.apply.InternalQuery;
+import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.data.EntityDocuments;
 import io.murmuration.data.EntityQuery;
-import java.util.function.BiFunction;
 
-/** The read function of an {@link EntityQuery}, which receives the whole {@link AppliedState}. */
-record EntityLookup(EntityQuery query, Codec codec, int bytesMax) implements BiFunction<Object, Long, Object> {
+/** Answers an {@link EntityQuery} with JSON of at most {@code bytesMax}. */
+record EntityLookup(EntityQuery query, Codec codec, int bytesMax) implements InternalQuery {
     @Override
-    public KeyLookup.Result apply(Object state, Long index) {
-        byte[] json = new EntityDocuments((AppliedState<?>) state, codec, bytesMax).answer(query);
-        return new KeyLookup.Result(index, new Reply.Replied(new Encoded(0, "json", json)));
+    public Encoded encoded() {
+        return query.encoded();
     }
 
-    static byte[] jsonOf(KeyLookup.Result result) {
+    @Override
+    public IndexedReply answer(ReadContext context) {
+        byte[] json = new EntityDocuments(context.replica(), codec, bytesMax).answer(query);
+        return new IndexedReply(context.index(), new Reply.Replied(new Encoded(0, "json", json)));
+    }
+
+    static byte[] jsonOf(IndexedReply result) {
         if (result.reply() instanceof Reply.Replied replied) {
             return replied.value().bytes();
         }

@@ -4,7 +4,7 @@ import io.murmuration.GroupClient;
 import io.murmuration.GroupSettings;
 import io.murmuration.Versioned;
 import io.murmuration.actor.GatewayMessage;
-import io.murmuration.core.apply.KeyLookup;
+import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.entities.RowCodec;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Intervention;
@@ -248,12 +248,10 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
 
     @Override
     public CompletionStage<byte[]> inspect(int shard, EntityQuery query, Duration timeout) {
+        EntityLookup lookup = new EntityLookup(query, submitter.codec(), Integer.MAX_VALUE);
         return submitter
-                .<KeyLookup.Result>call(timeout, call -> inspection(query, call))
+                .<IndexedReply>call(
+                        timeout, call -> submitter.requestFor(lookup, this instanceof GatewayReplica<?>, call))
                 .thenApply(EntityLookup::jsonOf);
-    }
-
-    GatewayMessage.Asked inspection(EntityQuery query, RequestSubmitter.Call call) {
-        return new GatewayMessage.Query(query.encoded(), call.askedAt(), call.deadline(), call.outcome());
     }
 }

@@ -26,6 +26,7 @@ import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.actor.wait.WaitDriver;
 import io.murmuration.actor.watch.Subscriptions;
+import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
@@ -36,12 +37,9 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.KeyedCommand;
-import io.murmuration.data.EntityQuery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
@@ -146,8 +144,7 @@ public final class GatewayDriver implements ClientDriver.Host {
 
     private final Long2ObjectHashMap<PendingResult> commands = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<PendingRead> reads = new Long2ObjectHashMap<>();
-    private final Long2ObjectHashMap<PendingResult> queries = new Long2ObjectHashMap<>();
-    private final Map<Long, PendingResult> keyLookups = new HashMap<>();
+    private final Long2ObjectHashMap<Asked> queries = new Long2ObjectHashMap<>();
     private final CompletableFuture<String> stopped;
     private final AtomicBoolean leads;
     /** Sent to the replica, which bounds them, and may stop without having received them. */
@@ -311,8 +308,7 @@ public final class GatewayDriver implements ClientDriver.Host {
             reads.put(request.number(), new PendingRead(read, null));
             effects = read.local() ? client.readLocal(request, now) : client.read(request, now);
         } else if (asked instanceof GatewayMessage.Query query) {
-            (KeyedCommand.isKeyed(query.query()) || EntityQuery.isOne(query.query()) ? keyLookups : queries)
-                    .put(request.number(), query.outcome());
+            queries.put(request.number(), query);
             effects = client.query(request, query.query(), now);
         } else {
             commands.put(request.number(), asked.outcome());
@@ -391,7 +387,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     }
 
     private boolean forwards(GatewayMessage.Read read) {
-        return forwardsQueries(read.query() instanceof SpelledKeys.Lookup);
+        return forwardsQueries(read.query() instanceof KeyLookup);
     }
 
     private void checkLagLater() {
@@ -412,11 +408,11 @@ public final class GatewayDriver implements ClientDriver.Host {
             return;
         }
         long number = ++lastNumber;
-        queries.put(number, read.outcome());
+        queries.put(number, read);
         PendingResult remote = new PendingResult();
         remote.stage()
                 .whenComplete((reply, failure) -> port.tell(new GatewayMessage.Task("query forwarded", () -> {
-                    PendingResult outcome = queries.remove(number);
+                    PendingResult outcome = removeQuery(number);
                     if (failure == null) {
                         completions.decided(outcome, caller -> caller.complete(reply));
                     } else if (nanos() - read.deadline() >= 0) {
@@ -578,11 +574,9 @@ public final class GatewayDriver implements ClientDriver.Host {
         reads.values()
                 .forEach(pending -> completions.decided(
                         pending.outcome(), caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
-        queries.putAll(keyLookups);
-        keyLookups.clear();
         queries.values()
                 .forEach(pending -> completions.decided(
-                        pending, caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
+                        pending.outcome(), caller -> caller.fail(new NotAppliedException.Closed(closeReason))));
         verifier.stop(closeReason);
         purges.stop(closeReason);
         waits.close(closeReason);
@@ -660,10 +654,18 @@ public final class GatewayDriver implements ClientDriver.Host {
 
     @Override
     public void queryAnswer(Effect.QueryAnswer answer) {
-        completions.decided(queries.remove(answer.number()), caller -> replies.query(answer, caller));
-        completions.decided(
-                keyLookups.remove(answer.number()),
-                caller -> caller.complete(new KeyLookup.Result(answer.index(), answer.reply())));
+        if (queries.remove(answer.number()) instanceof GatewayMessage.Query query) {
+            completions.decided(
+                    query.outcome(),
+                    query.internal()
+                            ? caller -> caller.complete(new IndexedReply(answer.index(), answer.reply()))
+                            : caller -> replies.query(answer, caller));
+        }
+    }
+
+    private @Nullable PendingResult removeQuery(long number) {
+        Asked query = queries.remove(number);
+        return query == null ? null : query.outcome();
     }
 
     @Override
@@ -679,8 +681,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         RuntimeException exception =
                 ResultTranslator.exception(read == null ? fail : withCause(fail, read), lastFailure, group);
         completions.decided(commands.remove(fail.number()), caller -> caller.fail(exception));
-        completions.decided(keyLookups.remove(fail.number()), caller -> caller.fail(exception));
-        completions.decided(queries.remove(fail.number()), caller -> caller.fail(exception));
+        completions.decided(removeQuery(fail.number()), caller -> caller.fail(exception));
         completions.decided(read == null ? null : read.outcome(), caller -> caller.fail(exception));
     }
 
@@ -727,14 +728,14 @@ public final class GatewayDriver implements ClientDriver.Host {
 
     private void readForWaiters(MachineMessage.Read read) {
         MachineActivity machine = activity;
-        host.toMachine(new MachineMessage.Read(read.index(), read.reader().within((state, applied) -> {
+        host.toMachine(new MachineMessage.Read(read.index(), context -> {
             MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
             try {
-                read.reader().read(state, applied);
+                read.reader().accept(context);
             } finally {
                 machine.begin(interrupted);
             }
-        })));
+        }));
     }
 
     @Override

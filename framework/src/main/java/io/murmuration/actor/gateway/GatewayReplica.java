@@ -24,10 +24,10 @@ import io.murmuration.actor.status.Explainer;
 import io.murmuration.actor.status.ReplicaView;
 import io.murmuration.actor.watch.WatchStreams;
 import io.murmuration.core.apply.ManagedTables;
-import io.murmuration.core.apply.feed.FeedQuery;
+import io.murmuration.core.apply.ReadContext;
+import io.murmuration.core.apply.ReadHandler;
 import io.murmuration.core.apply.rows.RowPage;
 import io.murmuration.core.model.Codec;
-import io.murmuration.data.EntityQuery;
 import io.murmuration.data.Purge;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.MachineOptions;
@@ -112,9 +112,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
         return submitter.call(
                 timeout,
                 call -> new GatewayMessage.Read(
-                        query instanceof FeedQuery<?>
-                                ? (QueryEvaluator.FeedRead) (feed, index) -> evaluator.answer(feed, index, query)
-                                : (state, index) -> unshared(evaluator.answer(state, index, query), query),
+                        context -> unshared(evaluator.answer(context, query), query),
                         false,
                         call.askedAt(),
                         call.deadline(),
@@ -133,7 +131,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     /** The reply belongs to the caller, as it does on any other node, so a mutable one is copied. */
     private Object unshared(Object reply, Query<?> query) {
         try {
-            return codec.isShareable(reply) ? reply : codec.copyReply(reply, query);
+            return QueryEvaluator.isShareable(reply, query, codec) ? reply : codec.copyReply(reply, query);
         } catch (Codec.CodecException uncopyable) {
             if (!warnedOfSharing.getAndSet(true)) {
                 LOG.warn(
@@ -150,22 +148,23 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     @Override
     public <T> CompletionStage<T> read(Function<? super S, ? extends T> query) {
         RequestSubmitter.require(query != null, "The query is null; pass a function of the state.");
-        return observedRead((state, index) -> query.apply(state), settings.askTimeout(), false);
+        return observedRead(context -> query.apply(stateIn(context)), settings.askTimeout(), false);
     }
 
     @Override
     public <T> CompletionStage<Indexed<T>> readIndexed(Function<? super S, ? extends T> query, Duration timeout) {
         RequestSubmitter.require(query != null, "The query is null; pass a function of the state.");
-        return observedRead((state, index) -> new Indexed<T>(index, query.apply(state)), timeout, false);
+        return observedRead(context -> new Indexed<T>(context.index(), query.apply(stateIn(context))), timeout, false);
     }
 
     @Override
     public <T> CompletionStage<Indexed<T>> readLocal(Function<? super S, ? extends T> query) {
         RequestSubmitter.require(query != null, "The query is null; pass a function of the state.");
-        return observedRead((state, index) -> new Indexed<T>(index, query.apply(state)), settings.askTimeout(), true);
+        return observedRead(
+                context -> new Indexed<T>(context.index(), query.apply(stateIn(context))), settings.askTimeout(), true);
     }
 
-    private <T> CompletionStage<T> observedRead(BiFunction<S, Long, T> query, Duration timeout, boolean local) {
+    private <T> CompletionStage<T> observedRead(ReadHandler query, Duration timeout, boolean local) {
         CallObserver observer = observer();
         return observer == null
                 ? read(query, timeout, local)
@@ -173,13 +172,15 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     }
 
     @SuppressWarnings("unchecked") // the group's Machine actor holds states of this replica's state machine
-    private <T> CompletionStage<T> read(BiFunction<S, Long, ? extends T> query, Duration timeout, boolean local) {
-        BiFunction<S, Long, ?> typed =
-                hasEntities ? (state, index) -> query.apply(UnreadableTable.in(state, group), index) : query;
-        BiFunction<Object, Long, Object> untyped = (BiFunction<Object, Long, Object>) (BiFunction<?, Long, ?>) typed;
+    private S stateIn(ReadContext context) {
+        S state = (S) context.state();
+        return hasEntities ? UnreadableTable.in(state, group) : state;
+    }
+
+    private <T> CompletionStage<T> read(ReadHandler handler, Duration timeout, boolean local) {
         return submitter.call(
                 timeout,
-                call -> new GatewayMessage.Read(untyped, local, call.askedAt(), call.deadline(), call.outcome()));
+                call -> new GatewayMessage.Read(handler, local, call.askedAt(), call.deadline(), call.outcome()));
     }
 
     @Override
@@ -204,19 +205,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
 
     @Override
     CompletionStage<Boolean> probe() {
-        return read((state, index) -> true, settings.askTimeout(), false);
-    }
-
-    @Override
-    GatewayMessage.Asked inspection(EntityQuery query, RequestSubmitter.Call call) {
-        return new GatewayMessage.Read(
-                new EntityLookup(query, codec, Integer.MAX_VALUE),
-                false,
-                call.askedAt(),
-                call.deadline(),
-                call.outcome(),
-                outcome -> submitter.forwardEncoded(
-                        query::encoded, new RequestSubmitter.Call(call.askedAt(), call.deadline(), outcome)));
+        return read(context -> true, settings.askTimeout(), false);
     }
 
     @Override
@@ -249,7 +238,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     private <T> CompletionStage<T> awaitSnapshot(
             Duration timeout, boolean local, BiFunction<SnapshotWait, Long, CompletionStage<T>> request) {
         SnapshotWait wait = new SnapshotWait(group, gateway, timeout);
-        CompletionStage<Long> readIndex = read((state, index) -> index, timeout, local);
+        CompletionStage<Long> readIndex = read(ReadContext::index, timeout, local);
         return readIndex
                 .thenCompose(index -> request.apply(wait, index))
                 .whenCompleteAsync((result, failure) -> {}, submitter.callers());
@@ -294,7 +283,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     @Override
     public PendingWork pendingWork() {
         return new GatewayPendingWork(
-                submitter, pages, this::pending, timeout -> read((state, index) -> index, timeout, false));
+                submitter, pages, this::pending, timeout -> read(ReadContext::index, timeout, false));
     }
 
     private CompletionStage<MachineMessage.Pending> pending(Function<ManagedTables, RowPage<?>> ofRows) {

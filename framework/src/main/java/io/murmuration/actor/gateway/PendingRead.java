@@ -6,12 +6,10 @@ import io.murmuration.actor.MachineActivity.Kind;
 import io.murmuration.actor.MachineActivity.Sample;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.dispatch.PendingResult;
-import io.murmuration.core.apply.KeyLookup;
-import io.murmuration.core.apply.feed.FeedReader;
+import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.Comparator;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -65,25 +63,13 @@ final class PendingRead {
      * Runs the read, on the Machine's thread. If the function throws, only its caller fails, except that an
      * {@link OutOfMemoryError} is also rethrown.
      */
-    void carryOut(
-            Object state,
-            @Nullable KeyLookup keys,
-            @Nullable FeedReader feed,
-            long applied,
-            CompletionDispatcher completions,
-            GatewayPort port) {
+    void carryOut(ReadContext context, CompletionDispatcher completions, GatewayPort port) {
         running = true;
         if (outcome().isSettled()) {
             return;
         }
-        Object subject = read.query() instanceof SpelledKeys.Lookup ? Objects.requireNonNull(keys) : state;
-        if (read.query() instanceof QueryEvaluator.FeedRead) {
-            subject = Objects.requireNonNull(feed);
-        } else if (read.query() instanceof EntityLookup) {
-            subject = Objects.requireNonNull(keys).state();
-        }
         try {
-            Object value = read.query().apply(subject, applied);
+            Object value = read.query().answer(context);
             completions.decided(outcome(), caller -> caller.complete(value));
         } catch (Throwable failure) {
             port.readThrew(failure);

@@ -2,14 +2,16 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.apply.feed.FeedQuery;
-import io.murmuration.core.apply.feed.FeedReader;
+import io.murmuration.core.apply.leader.SentCommands;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityRefused;
-import java.util.function.BiFunction;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,18 +49,26 @@ public final class QueryEvaluator {
                 + type.getSimpleName() + ".class, ...) to its state machine on all nodes.";
     }
 
-    /** A read function that receives the {@link FeedReader} in place of the state. */
-    interface FeedRead extends BiFunction<Object, Long, Object> {}
+    /** Whether no later fold can modify this reply. The feed's replies hold arrays, but those never change. */
+    static boolean isShareable(Object reply, Query<?> query, Codec codec) {
+        return query instanceof FeedQuery<?> || codec.isShareable(reply);
+    }
 
-    /** Runs on the Machine's thread. A {@link FeedQuery} needs the {@link FeedReader} as its state. */
-    Object answer(Object state, long index, Query<?> query) {
+    /** The feed sizes its own pages, whatever the limit of the application's replies is. */
+    static int replyBytesMax(Query<?> query, int ofApplication) {
+        return query instanceof FeedQuery<?> ? SentCommands.BYTES_MAX : ofApplication;
+    }
+
+    /** Runs on the Machine's thread. */
+    Object answer(ReadContext context, Query<?> query) {
         try {
             return query instanceof FeedQuery<?> asked
-                    ? ((FeedReader) state).answer(asked)
-                    : machine.answer(state, query);
+                    ? Objects.requireNonNull(context.feed()).answer(asked)
+                    : machine.answer(context.state(), query);
         } catch (TableFailed disk) {
             throw disk;
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
+            long index = context.index();
             String name = RequestSubmitter.name(SealedTypes.classOf(query));
             LOG.debug("[{} machine] a query failed query={} index={}", group, name, index, thrown);
             NotAppliedException.QueryFailed failed = new NotAppliedException.QueryFailed(

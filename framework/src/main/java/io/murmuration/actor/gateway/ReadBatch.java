@@ -3,18 +3,15 @@ package io.murmuration.actor.gateway;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.MachineActivity;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
-import io.murmuration.core.apply.KeyLookup;
-import io.murmuration.core.apply.Reader;
+import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.apply.entities.TableMemory;
-import io.murmuration.core.apply.feed.FeedReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** The reads that a Gateway hands to the Machine together. Runs on the Machine's thread. */
-final class ReadBatch implements Reader {
+final class ReadBatch implements Consumer<ReadContext> {
     /** Answers may be large, so they are handed to their callers after this many bytes. */
     private static final long PART_BYTES = 256 << 10;
 
@@ -32,9 +29,6 @@ final class ReadBatch implements Reader {
 
     /** Hands the rest of the batch to the Machine again. */
     private final Consumer<ReadBatch> resume;
-
-    private @Nullable KeyLookup keys;
-    private @Nullable FeedReader feed;
 
     ReadBatch(
             Queue<Numbered> reads,
@@ -54,20 +48,10 @@ final class ReadBatch implements Reader {
     }
 
     @Override
-    public void offer(KeyLookup lookup) {
-        keys = lookup;
-    }
-
-    @Override
-    public void offerFeed(FeedReader reader) {
-        feed = reader;
-    }
-
-    @Override
-    public void read(Object state, long applied) {
+    public void accept(ReadContext context) {
         MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
         try {
-            if (!carryOut(state, applied)) {
+            if (!carryOut(context)) {
                 return;
             }
         } finally {
@@ -78,8 +62,8 @@ final class ReadBatch implements Reader {
     }
 
     /** Returns false if the rest must wait. */
-    private boolean carryOut(Object state, long applied) {
-        TableMemory memory = TableMemory.of(state);
+    private boolean carryOut(ReadContext context) {
+        TableMemory memory = TableMemory.of(context.state());
         while (!reads.isEmpty()) {
             if (!window.admits(() -> resume.accept(this))) {
                 return false;
@@ -90,7 +74,7 @@ final class ReadBatch implements Reader {
             long bytes = 0;
             while (!reads.isEmpty() && bytes < PART_BYTES) {
                 Numbered next = reads.remove();
-                next.read().carryOut(state, keys, feed, applied, readers, gateway);
+                next.read().carryOut(context, readers, gateway);
                 part.add(next.number());
                 // An answer has no size until it is encoded, but it cannot hold more than its query has allocated.
                 bytes = Math.max(memory.usedBytes() - usedBefore, gateway.allocatedBytes() - allocatedBefore);

@@ -1,14 +1,13 @@
 package io.murmuration.actor.gateway;
 
-import io.murmuration.Indexed;
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.actor.memory.MemoryPool;
+import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.KeyLookup;
-import io.murmuration.core.apply.feed.FeedQuery;
-import io.murmuration.core.apply.leader.SentCommands;
+import io.murmuration.core.apply.ReadHandler;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -27,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -137,9 +135,9 @@ final class RemoteQueryHandler {
 
     private void read(QueryKey key, Caller caller, long now, BiConsumer<GatewayMessage.Read, Consumer<String>> reader) {
         ClientRpc.Query query = caller.query();
-        BiFunction<Object, Long, Object> function;
+        ReadHandler handler;
         try {
-            function = functionOf(query.query());
+            handler = handlerOf(query.query());
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError unknown) {
             release(key);
             send(caller, 0, new Reply.Declined(node + " cannot answer the query: " + QueryEvaluator.describe(unknown)));
@@ -152,25 +150,21 @@ final class RemoteQueryHandler {
         });
         long timeoutMillis = Math.min(Math.max(1, query.timeoutMillis()), TIMEOUT_MAX_MILLIS);
         GatewayMessage.Read read = new GatewayMessage.Read(
-                function, false, now, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), outcome);
+                handler, false, now, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis), outcome);
         // The read continues after such a refusal, and the client takes the first answer from any node.
         reader.accept(read, why -> refuse(caller, Refusal.CLOSED, why));
     }
 
-    private BiFunction<Object, Long, Object> functionOf(Encoded query) {
+    private ReadHandler handlerOf(Encoded query) {
         KeyedCommand keyed = KeyedCommand.of(query);
         if (keyed != null) {
-            return new SpelledKeys.Lookup(keyed);
+            return new KeyLookup(keyed);
         }
         if (EntityQuery.isOne(query)) {
             return new EntityLookup(EntityQuery.of(query), codec, replyBytesMax);
         }
         Query<?> decoded = decode(query);
-        if (decoded instanceof FeedQuery<?>) {
-            return (QueryEvaluator.FeedRead) (feed, index) ->
-                    new Indexed<>(index, new Unencoded(evaluator.answer(feed, index, decoded), decoded));
-        }
-        return (state, index) -> new Indexed<>(index, captured(evaluator.answer(state, index, decoded), decoded));
+        return context -> captured(context.index(), evaluator.answer(context, decoded), decoded);
     }
 
     private Query<?> decode(Encoded bytes) {
@@ -188,15 +182,10 @@ final class RemoteQueryHandler {
     private void answer(Caller caller, Object result, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (result instanceof KeyLookup.Result found) {
+        if (result instanceof IndexedReply found) {
             send(caller, found.index(), found.reply());
-        } else if (result instanceof Indexed<?> read) {
-            send(
-                    caller,
-                    read.index(),
-                    read.value() instanceof Unencoded answer
-                            ? encode(answer.value(), answer.query())
-                            : (Reply) read.value());
+        } else if (result instanceof Unencoded read) {
+            send(caller, read.index(), encode(read.value(), read.query()));
         } else if (cause instanceof NotAppliedException.QueryFailed failed) {
             send(caller, 0, new Reply.Declined(String.valueOf(failed.getMessage())));
         } else if (cause instanceof NotAppliedException) {
@@ -215,11 +204,13 @@ final class RemoteQueryHandler {
     }
 
     /** A mutable reply is encoded at once, before the next fold can modify it. */
-    private Object captured(Object reply, Query<?> query) {
-        return codec.isShareable(reply) ? new Unencoded(reply, query) : encode(reply, query);
+    private Object captured(long index, Object reply, Query<?> query) {
+        return QueryEvaluator.isShareable(reply, query, codec)
+                ? new Unencoded(index, reply, query)
+                : new IndexedReply(index, encode(reply, query));
     }
 
-    private record Unencoded(Object value, Query<?> query) {}
+    private record Unencoded(long index, Object value, Query<?> query) {}
 
     private Reply encode(Object value, Query<?> query) {
         Encoded encoded;
@@ -229,7 +220,7 @@ final class RemoteQueryHandler {
             return new Reply.Unencodable(
                     "The reply to the query cannot be encoded: " + QueryEvaluator.describe(unencodable));
         }
-        int bytesMax = query instanceof FeedQuery<?> ? SentCommands.BYTES_MAX : replyBytesMax;
+        int bytesMax = QueryEvaluator.replyBytesMax(query, replyBytesMax);
         if (encoded.size() > bytesMax) {
             return new Reply.Unencodable(String.format(
                     Locale.ROOT,

@@ -13,6 +13,8 @@ import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.metrics.RequestObserver;
 import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.apply.IndexedReply;
+import io.murmuration.core.apply.InternalQuery;
 import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Codec;
@@ -140,18 +142,21 @@ public final class RequestSubmitter {
     }
 
     /** Reads the keys of this node's replica, or of another node's. */
-    CompletionStage<KeyLookup.Result> lookUp(KeyedCommand keyed, long askedAt, long deadline) {
+    CompletionStage<IndexedReply> lookUp(KeyedCommand keyed, long askedAt, long deadline) {
         Call call = new Call(askedAt, deadline, new PendingResult());
-        return tell(
-                featureLevel.getAsInt() == FeatureLevel.BASE
-                        ? new GatewayMessage.Query(keyed.wrapped(), askedAt, deadline, call.outcome())
-                        : new GatewayMessage.Read(
-                                new SpelledKeys.Lookup(keyed),
-                                false,
-                                askedAt,
-                                deadline,
-                                call.outcome(),
-                                outcome -> forwardEncoded(keyed::wrapped, new Call(askedAt, deadline, outcome))));
+        return tell(requestFor(new KeyLookup(keyed), featureLevel.getAsInt() != FeatureLevel.BASE, call));
+    }
+
+    GatewayMessage.Asked requestFor(InternalQuery query, boolean hasReplica, Call call) {
+        return hasReplica
+                ? new GatewayMessage.Read(
+                        query,
+                        false,
+                        call.askedAt(),
+                        call.deadline(),
+                        call.outcome(),
+                        outcome -> forward(query::encoded, true, call, outcome))
+                : new GatewayMessage.Query(query.encoded(), true, call.askedAt(), call.deadline(), call.outcome());
     }
 
     <R> CompletionStage<R> proposeKeyed(KeyedCommand keyed, long askedAt, long deadline) {
@@ -214,7 +219,7 @@ public final class RequestSubmitter {
         } catch (NotAppliedException unsendable) {
             return refuseQuery(unsendable);
         }
-        return tell(new GatewayMessage.Query(encoded, now, now + nanos, new PendingResult()));
+        return tell(new GatewayMessage.Query(encoded, false, now, now + nanos, new PendingResult()));
     }
 
     /** Starts a wait for a condition or, without one, for another version. */
@@ -235,17 +240,18 @@ public final class RequestSubmitter {
 
     /** Resubmits a query that this node's replica cannot answer, for another node. Runs application code. */
     void forward(Query<?> query, Call call, PendingResult outcome) {
-        forwardEncoded(() -> encode(query), new Call(call.askedAt(), call.deadline(), outcome));
+        forward(() -> encode(query), false, call, outcome);
     }
 
-    void forwardEncoded(Supplier<Encoded> query, Call call) {
+    private void forward(Supplier<Encoded> query, boolean internal, Call call, PendingResult outcome) {
         try {
-            if (!inbox.offer(new GatewayMessage.Query(query.get(), call.askedAt(), call.deadline(), call.outcome()))) {
+            if (!inbox.offer(
+                    new GatewayMessage.Query(query.get(), internal, call.askedAt(), call.deadline(), outcome))) {
                 throw overloaded();
             }
         } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError failure) {
             CompletionDispatcher completions = new CompletionDispatcher(callerExecutor);
-            completions.decided(call.outcome(), caller -> caller.fail(failure));
+            completions.decided(outcome, caller -> caller.fail(failure));
             completions.tell();
         }
         String why = stopped;

@@ -2,6 +2,7 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.dispatch.PendingResult;
+import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.model.FeatureLevel;
@@ -13,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,14 +30,6 @@ final class SpelledKeys {
 
     /** A node without a replica learns the level only from refusals and lookups. */
     private volatile boolean refused;
-
-    /** A read function that receives the {@link KeyLookup} in place of the state. */
-    record Lookup(KeyedCommand keyed) implements BiFunction<Object, Long, Object> {
-        @Override
-        public Object apply(Object keys, Long index) {
-            return ((KeyLookup) keys).find(keyed);
-        }
-    }
 
     SpelledKeys(RequestSubmitter submitter, ResultTranslator replies) {
         this.submitter = submitter;
@@ -104,7 +96,7 @@ final class SpelledKeys {
                 } else if (found.index() > 0) {
                     repeat(found);
                 } else {
-                    boolean all = found.equals(KeyLookup.Result.SUBMIT_ALL_SPELLINGS);
+                    boolean all = found.equals(KeyLookup.SUBMIT_ALL_SPELLINGS);
                     refused = !all;
                     KeyedCommand logged =
                             all ? keyed : new KeyedCommand(keyed.key(), keyed.fingerprint(), keyed.command());
@@ -113,7 +105,7 @@ final class SpelledKeys {
             });
         }
 
-        private void repeat(KeyLookup.Result found) {
+        private void repeat(IndexedReply found) {
             ended.complete(true);
             try {
                 replies.command(new Effect.Answer(0, found.index(), found.reply()), caller);

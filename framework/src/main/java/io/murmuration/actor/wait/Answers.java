@@ -1,9 +1,7 @@
 package io.murmuration.actor.wait;
 
 import io.murmuration.NotAppliedException;
-import io.murmuration.core.apply.Reader;
-import io.murmuration.core.apply.feed.FeedQuery;
-import io.murmuration.core.apply.feed.FeedReader;
+import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.model.AnswerVersion;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
@@ -11,7 +9,6 @@ import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.wait.Answer;
 import io.murmuration.core.wait.QueryReader;
 import io.murmuration.machine.Query;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the replies of queries into {@link Answer}s. It runs application code, so never on the Gateway's thread. */
@@ -23,34 +20,9 @@ final class Answers {
     private final String group;
     private final Codec codec;
 
-    /** The feed of the sweep on this thread. A replica that has stopped may still be in one. */
-    private static final ThreadLocal<@Nullable FeedReader> FEED = new ThreadLocal<>();
-
     Answers(String group, Codec codec) {
         this.group = group;
         this.codec = codec;
-    }
-
-    /** Lets a sweep answer the queries of the feed. */
-    Reader withFeed(Reader sweep) {
-        return new Reader() {
-            private @Nullable FeedReader feed;
-
-            @Override
-            public void offerFeed(FeedReader offered) {
-                feed = offered;
-            }
-
-            @Override
-            public void read(Object state, long applied) {
-                FEED.set(feed);
-                try {
-                    sweep.read(state, applied);
-                } finally {
-                    FEED.remove();
-                }
-            }
-        };
     }
 
     QueryReader reader(Encoded query, WaitDriver.Evaluator evaluator) {
@@ -117,14 +89,13 @@ final class Answers {
         }
 
         @Override
-        public Answer read(Object state, long index) {
+        public Answer read(Object context) {
             running = true;
             try {
                 if (query == null) {
                     query = (Query<?>) codec.decode(encodedQuery);
                 }
-                Object reply = evaluator.answer(
-                        query instanceof FeedQuery<?> ? Objects.requireNonNull(FEED.get()) : state, index, query);
+                Object reply = evaluator.answer((ReadContext) context, query);
                 Answer.Value next = last;
                 if (next == null || !reply.equals(lastReply)) {
                     Encoded encoded = codec.encodeReply(reply, query);

@@ -5,6 +5,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.ClientDriver;
 import io.murmuration.actor.memory.MemoryPool;
+import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Failure;
@@ -83,7 +84,7 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
     @FunctionalInterface
     public interface Evaluator {
         /** Returns the reply, or throws {@code QueryFailed}. */
-        Object answer(Object state, long index, Query<?> query);
+        Object answer(ReadContext context, Query<?> query);
     }
 
     /**
@@ -310,7 +311,7 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
     public QueryReader reader(Encoded query) {
         Evaluator evaluator = context.evaluator();
         return evaluator == null
-                ? (state, index) -> new Answer.Failed("This node has no replica.")
+                ? read -> new Answer.Failed("This node has no replica.")
                 : answers.reader(query, evaluator);
     }
 
@@ -349,21 +350,24 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
 
     @Override
     public void awaitIndex(long number, long index) {
-        host.toMachine(new MachineMessage.Read(
-                index, (state, applied) -> post("reached", now -> core.reached(number, applied, now))));
+        host.toMachine(new MachineMessage.Read(index, read -> {
+            long applied = read.index();
+            post("reached", now -> core.reached(number, applied, now));
+        }));
     }
 
     @Override
     public void sweep(Sweep sweep) {
-        host.toMachine(new MachineMessage.Read(0, answers.withFeed((state, applied) -> {
+        host.toMachine(new MachineMessage.Read(0, read -> {
+            long applied = read.index();
             List<Answer> results = new ArrayList<>(sweep.size());
             long began = nanos();
             do {
-                results.add(sweep.reader(results.size()).read(state, applied));
+                results.add(sweep.reader(results.size()).read(read));
             } while (results.size() < sweep.size() && nanos() - began < SWEEP_NANOS);
             long cost = nanos() - began;
             post("swept", now -> core.swept(sweep, results, applied, cost, now));
-        })));
+        }));
     }
 
     @Override

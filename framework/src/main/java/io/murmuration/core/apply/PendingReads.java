@@ -35,7 +35,6 @@ final class PendingReads {
     }
 
     private Effect serving(Reader reader) {
-        reader.offer(new KeyLookup(appliedState));
         return new Effect.Serve(
                 reader, appliedState.state(), appliedState.applied().index());
     }

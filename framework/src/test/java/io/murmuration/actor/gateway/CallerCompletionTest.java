@@ -2,6 +2,7 @@ package io.murmuration.actor.gateway;
 
 import static io.murmuration.actor.gateway.GatewayFixture.failure;
 import static io.murmuration.actor.gateway.GatewayFixture.result;
+import static io.murmuration.actor.gateway.GatewayFixture.stateAt;
 import static io.murmuration.actor.gateway.GatewayFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -119,7 +120,7 @@ class CallerCompletionTest {
         ReadIndex asked = fixture.next("n2", ReadIndex.class);
         fixture.answer("n2", new ReadReady(asked.gatewayId(), asked.id(), 17));
 
-        fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().read(5L, 17);
+        fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().accept(stateAt(5L, 17));
         later.complete(2L);
 
         assertThat(result(read)).isEqualTo(7);

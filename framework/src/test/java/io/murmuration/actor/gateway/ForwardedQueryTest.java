@@ -1,6 +1,7 @@
 package io.murmuration.actor.gateway;
 
 import static io.murmuration.actor.gateway.GatewayFixture.result;
+import static io.murmuration.actor.gateway.GatewayFixture.stateAt;
 import static io.murmuration.actor.gateway.GatewayFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +17,7 @@ import io.murmuration.core.model.ClientRpc.Relayed;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.RouteProbe;
+import io.murmuration.data.EntityQuery;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -46,6 +48,17 @@ final class ForwardedQueryTest {
     }
 
     @Test
+    void theReplyToAForwardedInternalQueryIsNotDecoded() {
+        CompletionStage<byte[]> json =
+                fixture.replica.inspect(0, new EntityQuery("", "", "", 10), Duration.ofSeconds(10));
+        confirm(0);
+
+        answer(new Reply.Replied(text("{}")));
+
+        assertThat(result(json)).isEqualTo(text("{}").bytes());
+    }
+
+    @Test
     void laggingFollowerTakesBackAQueryWhoseReplyCannotBeSent() {
         CompletionStage<Long> sum = fixture.replica.query(new Sum(3));
         confirm(0);
@@ -59,7 +72,7 @@ final class ForwardedQueryTest {
 
         confirm(MARK);
         confirm(0);
-        fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().read(40L, 17);
+        fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().accept(stateAt(40L, 17));
 
         assertThat(result(sum)).isEqualTo(43);
     }

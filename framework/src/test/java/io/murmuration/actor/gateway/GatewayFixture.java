@@ -16,6 +16,7 @@ import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.transport.RemoteSender;
+import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -331,5 +332,9 @@ public final class GatewayFixture {
         } catch (Exception failed) {
             throw new AssertionError(failed);
         }
+    }
+
+    static ReadContext stateAt(Object state, long index) {
+        return new ReadContext(state, index, null, null);
     }
 }

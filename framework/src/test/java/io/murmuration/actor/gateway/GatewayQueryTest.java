@@ -2,6 +2,7 @@ package io.murmuration.actor.gateway;
 
 import static io.murmuration.actor.gateway.GatewayFixture.failure;
 import static io.murmuration.actor.gateway.GatewayFixture.result;
+import static io.murmuration.actor.gateway.GatewayFixture.stateAt;
 import static io.murmuration.actor.gateway.GatewayFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +25,7 @@ import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Peer;
+import io.murmuration.data.EntityQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +57,7 @@ class GatewayQueryTest {
     private void read(Object state, long index) {
         ReadIndex read = fixture.next("n2", ReadIndex.class);
         fixture.answer("n2", new ReadReady(read.gatewayId(), read.id(), index));
-        fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().read(state, index);
+        fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().accept(stateAt(state, index));
     }
 
     // ---- on a node with a replica
@@ -180,7 +182,7 @@ class GatewayQueryTest {
 
         ReadIndex read = large.next("n2", ReadIndex.class);
         large.answer("n2", new ReadReady(read.gatewayId(), read.id(), 17));
-        large.machine.expectMessageClass(MachineMessage.Read.class).reader().read(1L, 17);
+        large.machine.expectMessageClass(MachineMessage.Read.class).reader().accept(stateAt(1L, 17));
 
         assertThat(large.told("web", Answer.class).reply())
                 .isInstanceOfSatisfying(
@@ -204,7 +206,7 @@ class GatewayQueryTest {
         noting.answer("n2", new ReadReady(read.gatewayId(), read.id(), 17));
 
         // A Machine with slow queries does not run on an event loop either.
-        noting.machine.expectMessageClass(MachineMessage.Read.class).reader().read(1L, 17);
+        noting.machine.expectMessageClass(MachineMessage.Read.class).reader().accept(stateAt(1L, 17));
 
         assertThat(result(onLoop)).isFalse();
     }
@@ -273,6 +275,28 @@ class GatewayQueryTest {
         assertThat(query.query()).isEqualTo(text("Sum[plus=3]"));
         assertThat(query.timeoutMillis()).isBetween(1L, 10_000L);
         assertThat(result(sum)).isEqualTo(43);
+    }
+
+    @Test
+    void aClientReceivesTheReplyToAnInternalQueryUndecoded() {
+        EntityQuery entities = new EntityQuery("", "", "", 10);
+        CompletionStage<byte[]> json = clientNode().inspect(0, entities, TEN);
+
+        Query query = fixture.told("n3", Query.class);
+        fixture.answer("n3", new Answer(query.gatewayId(), query.id(), 17, new Reply.Replied(text("{}"))));
+
+        assertThat(query.query()).isEqualTo(entities.encoded());
+        assertThat(result(json)).isEqualTo(text("{}").bytes());
+    }
+
+    @Test
+    void anInternalQueryFailsWhenTheGroupIsClosed() {
+        CompletionStage<byte[]> json = clientNode().inspect(0, new EntityQuery("", "", "", 10), TEN);
+        fixture.told("n3", Query.class);
+
+        fixture.gateway.tell(new GatewayMessage.Close("The node stops.", true));
+
+        assertThat(failure(json)).hasMessageContaining("The node stops.");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.murmuration.actor.gateway;
 
 import static io.murmuration.actor.gateway.GatewayFixture.failure;
 import static io.murmuration.actor.gateway.GatewayFixture.result;
+import static io.murmuration.actor.gateway.GatewayFixture.stateAt;
 import static io.murmuration.actor.gateway.GatewayFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -306,7 +307,7 @@ class GatewayTest {
 
         MachineMessage.Read asked = fixture.machine.expectMessageClass(MachineMessage.Read.class);
         assertThat(asked.index()).isEqualTo(17);
-        asked.reader().read(5L, 19);
+        asked.reader().accept(stateAt(5L, 19));
 
         assertThat(result(read)).isEqualTo(new Indexed<>(19, "sum 5"));
     }
@@ -321,8 +322,8 @@ class GatewayTest {
         CompletionStage<Long> good = fixture.replica.read(sum -> sum);
         confirm(17);
 
-        fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().read(5L, 17);
-        fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().read(5L, 17);
+        fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().accept(stateAt(5L, 17));
+        fixture.machine.expectMessageClass(MachineMessage.Read.class).reader().accept(stateAt(5L, 17));
 
         assertThat(failure(bad)).isInstanceOf(IllegalStateException.class).hasMessage("mine");
         assertThat(result(good)).isEqualTo(5);
@@ -340,8 +341,8 @@ class GatewayTest {
 
         MachineMessage.Read next = fixture.machine.expectMessageClass(MachineMessage.Read.class);
         assertThat(next.index()).isEqualTo(17);
-        next.reader().read(5L, 18);
-        former.reader().read(4L, 17);
+        next.reader().accept(stateAt(5L, 18));
+        former.reader().accept(stateAt(4L, 17));
 
         assertThat(result(read)).isTrue();
         assertThat(runs).containsExactly(5L);
@@ -356,7 +357,7 @@ class GatewayTest {
 
         MachineMessage.Read asked = fixture.machine.expectMessageClass(MachineMessage.Read.class);
         assertThat(asked.index()).isZero();
-        asked.reader().read(5L, 3);
+        asked.reader().accept(stateAt(5L, 3));
         assertThat(result(read)).isEqualTo(new Indexed<>(3, 5L));
     }
 

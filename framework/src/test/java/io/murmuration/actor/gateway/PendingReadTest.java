@@ -19,8 +19,7 @@ final class PendingReadTest {
     private final MachineActivity activity = new MachineActivity(() -> now);
     private final List<String> reported = new ArrayList<>();
     private final PendingRead read = new PendingRead(
-            new GatewayMessage.Read((state, index) -> state, false, 0, 1_000 * MILLI, new PendingResult()),
-            reported::add);
+            new GatewayMessage.Read(context -> 0, false, 0, 1_000 * MILLI, new PendingResult()), reported::add);
 
     private void spend(Kind kind, long millis) {
         activity.begin(kind);

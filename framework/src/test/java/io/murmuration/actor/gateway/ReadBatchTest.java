@@ -1,5 +1,6 @@
 package io.murmuration.actor.gateway;
 
+import static io.murmuration.actor.gateway.GatewayFixture.stateAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.GatewayMessage;
@@ -50,7 +51,7 @@ final class ReadBatchTest {
 
     private ReadBatch.Numbered read(long number, int bytes) {
         GatewayMessage.Read read = new GatewayMessage.Read(
-                (state, index) -> {
+                context -> {
                     used += bytes;
                     return events.add(number);
                 },
@@ -78,9 +79,9 @@ final class ReadBatchTest {
                 port(),
                 done,
                 new AnswerWindow(pool),
-                rest -> rest.read("plain", 2));
+                rest -> rest.accept(stateAt("plain", 2)));
 
-        batch.read("plain", 1);
+        batch.accept(stateAt("plain", 1));
 
         assertThat(events).contains(1L).doesNotContain(2L, done);
         callers.remove().run();
@@ -100,7 +101,7 @@ final class ReadBatchTest {
                 new AnswerWindow(NodeMemory.unlimited().pool(MemoryUse.ANSWERS)),
                 events::add);
 
-        batch.read(stateOnDisk(), 1);
+        batch.accept(stateAt(stateOnDisk(), 1));
 
         assertThat(events)
                 .containsExactly(

@@ -189,7 +189,7 @@ class MachineActorTest {
         AtomicLong healthProbes = new AtomicLong();
         introduce();
 
-        machine.tell(new MachineMessage.Read(1, (state, applied) -> {
+        machine.tell(new MachineMessage.Read(1, read -> {
             for (int pulse = 0; pulse < 3; pulse++) {
                 machine.tell(new MachineMessage.HealthProbe());
             }
@@ -210,13 +210,13 @@ class MachineActorTest {
         TestProbe<Object> reader = KIT.createTestProbe();
         introduce();
 
-        machine.tell(new MachineMessage.Read(1, (state, applied) -> {
+        machine.tell(new MachineMessage.Read(1, read -> {
             throw new IllegalStateException("a bad query");
         }));
-        machine.tell(new MachineMessage.Read(1, (state, applied) -> {
+        machine.tell(new MachineMessage.Read(1, read -> {
             throw new AssertionError("a worse query");
         }));
-        machine.tell(new MachineMessage.Read(2, (state, applied) -> reader.ref().tell(List.of(state, applied))));
+        machine.tell(new MachineMessage.Read(2, read -> reader.ref().tell(List.of(read.state(), read.index()))));
         commit(1, Till.open(GATEWAY_ID, "n1"));
         reader.expectNoMessage(Duration.ofMillis(50));
         commit(2, Till.proposed(1, 1, 1, new Till.Pay("a")));

@@ -51,7 +51,7 @@ final class WaitersTest {
         public QueryReader reader(Encoded query) {
             return new QueryReader() {
                 @Override
-                public Answer read(Object any, long index) {
+                public Answer read(Object any) {
                     evaluations++;
                     return answer(state.getOrDefault(query.manifest(), "none"));
                 }
@@ -181,7 +181,7 @@ final class WaitersTest {
     private void sweep(int queriesMax) {
         Sweep sweep = sweeps.remove();
         List<Answer> answers = IntStream.range(0, Math.min(queriesMax, sweep.size()))
-                .mapToObj(position -> sweep.reader(position).read(state, applied))
+                .mapToObj(position -> sweep.reader(position).read(state))
                 .toList();
         core.swept(sweep, answers, applied, 1, now);
         step();

@@ -83,7 +83,7 @@ final class SimCaller implements Executor {
         return submitter.call(
                 timeout,
                 at -> new GatewayMessage.Read(
-                        (state, index) -> read(call, state, index),
+                        context -> read(call, context.state(), context.index()),
                         call.local,
                         at.askedAt(),
                         at.deadline(),
