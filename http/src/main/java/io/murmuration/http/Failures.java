@@ -6,6 +6,7 @@ import io.murmuration.http.Problem.Code;
 import io.murmuration.http.Problem.Outcome;
 import io.murmuration.http.json.InvalidInput;
 import io.murmuration.http.json.StrictJson;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.internal.Refusals;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,9 +93,10 @@ final class Failures {
 
     private Problem rejected(NotAppliedException.Rejected rejected, Source source) {
         if (rejected instanceof NotAppliedException.FoldThrew) {
-            return invalidRange(rejected.reason(), Outcome.REJECTED)
-                    .orElseGet(() -> Problem.of(
-                            Code.FAILED, Outcome.REJECTED, "The command failed and changed nothing." + SEE_LOG));
+            RefusalCause cause = RefusalCause.of(rejected.reason());
+            return cause.isOfRange()
+                    ? invalidRange(cause, Outcome.REJECTED)
+                    : Problem.of(Code.FAILED, Outcome.REJECTED, "The command failed and changed nothing." + SEE_LOG);
         } else if (rejected instanceof NotAppliedException.KeyReused) {
             return Problem.of(
                     Code.KEY_REUSED,
@@ -124,18 +125,18 @@ final class Failures {
         // Their statuses ask for a corrected request, which must not follow an applied command.
         boolean wrongRequest =
                 failure instanceof NotAppliedException.TooLarge || failure instanceof NotAppliedException.Unsupported;
-        Optional<Problem> invalidRange = failure instanceof NotAppliedException.QueryFailed
-                ? invalidRange(String.valueOf(failure.getMessage()), outcome)
-                : Optional.empty();
+        RefusalCause cause = failure instanceof NotAppliedException.QueryFailed
+                ? RefusalCause.of(failure.getMessage())
+                : RefusalCause.OTHER;
         if (failure instanceof NotAppliedException.Overloaded overloaded) {
             long seconds = Math.max(1, (overloaded.retryAfter().toMillis() + 999) / 1000);
             return retry(Code.OVERLOADED, outcome, "The service is overloaded.")
                     .withHeader(Problem.RETRY_AFTER, String.valueOf(seconds));
-        } else if (isRefusedQuery(failure, Refusals.INDEX_NOT_READY)) {
+        } else if (cause == RefusalCause.INDEX_NOT_READY) {
             warn(source, failure);
             return retry(Code.UNAVAILABLE, outcome, "An index that this query needs is being built.");
-        } else if (invalidRange.isPresent() && outcome != Outcome.APPLIED) {
-            return invalidRange.get();
+        } else if (cause.isOfRange() && outcome != Outcome.APPLIED) {
+            return invalidRange(cause, outcome);
         } else if (failure instanceof NotAppliedException.QueryFailed || (wrongRequest && outcome == Outcome.APPLIED)) {
             warn(source, failure);
             return Problem.of(Code.FAILED, outcome, "The query failed." + SEE_LOG);
@@ -151,25 +152,14 @@ final class Failures {
         return retry(Code.UNAVAILABLE, outcome, "No leader answered in time.");
     }
 
-    private static boolean isRefusedQuery(NotAppliedException failure, String code) {
-        return failure instanceof NotAppliedException.QueryFailed
-                && String.valueOf(failure.getMessage()).contains(code);
-    }
-
-    private static Optional<Problem> invalidRange(String failure, Outcome outcome) {
-        return Stream.of(Refusals.INVALID_RANGE, Refusals.INVALID_KEY_LIMIT, Refusals.INVALID_KEY_BOUND)
-                        .anyMatch(failure::contains)
-                ? Optional.of(Problem.of(Code.INVALID, outcome, Refusals.INVALID_RANGE + " " + rangeRemedy(failure)))
-                : Optional.empty();
-    }
-
-    private static String rangeRemedy(String failure) {
-        if (failure.contains(Refusals.FOREIGN_POSITION)) {
-            return Refusals.FOREIGN_POSITION;
-        } else if (failure.contains(Refusals.INVALID_POSITION)) {
-            return "Its position is malformed. " + Refusals.INVALID_POSITION;
-        }
-        return failure.contains(Refusals.LIMIT_TOO_LOW) ? "Its limit must be at least 1." : "Check its bounds.";
+    private static Problem invalidRange(RefusalCause cause, Outcome outcome) {
+        String remedy = switch (cause) {
+            case FOREIGN_POSITION -> Refusals.FOREIGN_POSITION;
+            case MALFORMED_POSITION -> "Its position is malformed. " + Refusals.INVALID_POSITION;
+            case LIMIT_TOO_LOW -> "Its limit must be at least 1.";
+            default -> "Check its bounds.";
+        };
+        return Problem.of(Code.INVALID, outcome, Refusals.INVALID_RANGE + " " + remedy);
     }
 
     private static Problem retry(Code code, Outcome outcome, String cause) {

@@ -16,6 +16,7 @@ import io.murmuration.codec.json.BadValue;
 import io.murmuration.codec.json.TimeInput;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.machine.internal.ClientDetails;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.spi.GroupHost;
 import io.murmuration.spi.HttpMemory;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,7 @@ final class HttpArchitectureTest {
                                 TimeInput.class,
                                 BadValue.class,
                                 ClientDetails.class,
+                                RefusalCause.class,
                                 ClientFeed.class,
                                 FeedCursor.class,
                                 FeedOffset.class,

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.PendingPage;
-import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -96,7 +96,7 @@ abstract class PendingCommand<T> extends ServiceCommand {
         List<String> failed = inEach(shards, () -> inGroup(nodes, results::add), (group, why) -> {
             output.line("Group %s: %s", group, why);
             results.addObject().put("group", group).put("why", why);
-            if (why.equals(Refusals.NONE_SET_ASIDE)) {
+            if (RefusalCause.of(why) == RefusalCause.NONE_SET_ASIDE) {
                 withoutWork.add(group);
             }
         });

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.EntityTable;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Verified;
-import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
@@ -101,6 +101,6 @@ public final class VerifyCommand extends ServiceCommand {
     }
 
     private static boolean isBadIndex(String why) {
-        return why.startsWith(Refusals.INDEX_MISMATCH);
+        return RefusalCause.of(why) == RefusalCause.INDEX_MISMATCH;
     }
 }

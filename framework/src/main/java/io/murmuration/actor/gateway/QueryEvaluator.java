@@ -9,7 +9,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.spi.EntityRefused;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -71,11 +71,12 @@ public final class QueryEvaluator {
             long index = context.index();
             String name = RequestSubmitter.name(SealedTypes.classOf(query));
             LOG.debug("[{} machine] a query failed query={} index={}", group, name, index, thrown);
-            NotAppliedException.QueryFailed failed = new NotAppliedException.QueryFailed(
-                    "The query " + name + " failed at index " + index + " of group " + group + ": " + describe(thrown)
-                            + (thrown instanceof EntityRefused || Refusals.isOfRange(thrown)
-                                    ? ""
-                                    : " Fix the query handler: it must return a result in every state."));
+            NotAppliedException.QueryFailed failed = new NotAppliedException.QueryFailed("The query " + name
+                    + " failed at index " + index + " of group " + group + ": " + describe(thrown)
+                    + (thrown instanceof EntityRefused
+                                    || RefusalCause.of(thrown.toString()).isOfRange()
+                            ? ""
+                            : " Fix the query handler: it must return a result in every state."));
             failed.addSuppressed(thrown);
             throw failed;
         }

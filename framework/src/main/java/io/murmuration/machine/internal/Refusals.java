@@ -1,13 +1,12 @@
 package io.murmuration.machine.internal;
 
 import io.murmuration.machine.spi.EntityRefused;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the exceptions with which a dry run refuses a fold, whether or not its machine rejects on exceptions. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class Refusals {
-    // Only the text of a failed query or comparison reaches another node, so these sentences serve as error codes.
+    // RefusalCause recognizes these sentences on nodes of other releases, so they must not change.
 
     /** Begins the refusal of a range that a caller has chosen. */
     public static final String INVALID_RANGE = "The range of the page is invalid.";
@@ -65,12 +64,6 @@ public final class Refusals {
 
     static RuntimeException ofRange(String remedy) {
         return ofInput(INVALID_RANGE + " " + remedy, null);
-    }
-
-    /** Whether this refuses the limit, a bound or the position of a page, which a query's caller chooses. */
-    public static boolean isOfRange(Throwable thrown) {
-        return Stream.of(INVALID_RANGE, INVALID_KEY_LIMIT, INVALID_KEY_BOUND)
-                .anyMatch(String.valueOf(thrown.getMessage())::startsWith);
     }
 
     /** Whether every replica throws this, so that it may decide a result. */

@@ -1,0 +1,77 @@
+package io.murmuration.machine.internal;
+
+import static java.util.regex.Pattern.quote;
+
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why the framework has refused a request. Only the text of a failure reaches another node, so the released sentences
+ * are a wire format, which this class parses. A pattern matches from the first character on, including the exception's
+ * class, so a sentence that a key or another exception quotes has no effect.
+ */
+public enum RefusalCause {
+    LIMIT_TOO_LOW(
+            range("Its limit is -?\\d+; " + quote(Refusals.LIMIT_TOO_LOW)),
+            argument(
+                    IllegalArgumentException.class,
+                    quote(Refusals.INVALID_KEY_LIMIT) + "-?\\d+; " + quote(Refusals.LIMIT_TOO_LOW))),
+    MALFORMED_POSITION(range(quote(Refusals.INVALID_POSITION))),
+    FOREIGN_POSITION(range(quote(Refusals.FOREIGN_POSITION))),
+    /** Includes every invalid range that the constants above do not match. */
+    INVALID_BOUND(
+            range(".*"),
+            argument(NullPointerException.class, quote(Refusals.INVALID_KEY_BOUND + "is null.")),
+            argument(
+                    IllegalArgumentException.class,
+                    quote(Refusals.INVALID_KEY_BOUND + "has an unpaired surrogate; use valid Unicode."))),
+    INDEX_NOT_READY(refused("The index \\S+ is (being|not) built.* " + quote(Refusals.INDEX_NOT_READY))),
+    INDEX_MISMATCH(quote(Refusals.INDEX_MISMATCH) + ".*"),
+    NONE_SET_ASIDE(quote(Refusals.NONE_SET_ASIDE)),
+    /** Any other failure, including those of the application. */
+    OTHER;
+
+    private final Pattern pattern;
+
+    RefusalCause(String... forms) {
+        this.pattern = Pattern.compile(String.join("|", forms), Pattern.DOTALL);
+    }
+
+    /** Classifies the reason that a node has reported, or the {@code toString} of an exception. */
+    public static RefusalCause of(@Nullable String failure) {
+        return Stream.of(values())
+                .filter(cause ->
+                        failure != null && cause.pattern.matcher(failure).matches())
+                .findFirst()
+                .orElse(OTHER);
+    }
+
+    /** Whether this concerns the limit, a bound or the position of a page, which the caller chooses. */
+    public boolean isOfRange() {
+        return switch (this) {
+            case LIMIT_TOO_LOW, MALFORMED_POSITION, FOREIGN_POSITION, INVALID_BOUND -> true;
+            case INDEX_NOT_READY, INDEX_MISMATCH, NONE_SET_ASIDE, OTHER -> false;
+        };
+    }
+
+    private static String range(String remedy) {
+        return refused(quote(Refusals.INVALID_RANGE) + " " + remedy);
+    }
+
+    private static String refused(String message) {
+        return "(" + thrown("io.murmuration.machine.spi.EntityRefused")
+                + "|Shard \\d+ cannot return its part of a page\\. )" + message;
+    }
+
+    /** Nodes up to 0.4.0 append advice, because they take this for an exception of the application. */
+    private static String argument(Class<?> type, String message) {
+        return thrown(type.getName()) + message
+                + "( Fix the query handler: it must return a result in every state\\.)?";
+    }
+
+    private static String thrown(String type) {
+        return "(The query \\S+ failed at index \\d+ of group \\S+: |The query \\S+ of the service \\S+ failed: "
+                + "|The fold for \\S+ threw )?" + quote(type) + ": ";
+    }
+}
