@@ -1,6 +1,9 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.EntityRows;
+import io.murmuration.machine.internal.EntityRows.OnRejection;
+import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Maintenance;
@@ -50,7 +53,8 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 return Applied.rejected(state, reason);
             }
         }
-        if (result.reason() != null) {
+        if (result.reason() != null && !keepsRows(rows)) {
+            checkRollBack(rows, before, result, command, key);
             rows.rollBack();
         }
         boolean staysAbsent =
@@ -70,6 +74,28 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 result.reason(),
                 result.rejection(),
                 actions);
+    }
+
+    private static boolean keepsRows(EntityRows rows) {
+        return rows.onRejection() == OnRejection.KEEP
+                && FoldRules.of(rows.table()).keepsWork();
+    }
+
+    /** Only a dry run objects, because a release without the fold's choice may have logged the command. */
+    private void checkRollBack(EntityRows rows, E before, Applied<E, R> result, C command, String key) {
+        if (!rows.hasChanges()
+                || !((Cells) rows.table()).isDryRun()
+                || result.actions().contains(new Action.Delete())) {
+            return;
+        }
+        if (rows.onRejection() == OnRejection.KEEP) {
+            throw Refusals.of(
+                    "Rows.keepOnRejection needs feature level 7. Upgrade all members, and let them activate it.");
+        }
+        if (rows.onRejection() == OnRejection.UNDECIDED
+                && !(result.actions().isEmpty() && rows.table().isUnchanged(before, result.state()))) {
+            FoldWarnings.rowsDiscarded(rows.table(), command, key);
+        }
     }
 
     private Applied<E, R> run(E before, boolean shared, EntityRows rows, C command, Meta meta) {

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * The rows of one entity during one fold or query. A fold sees its own changes. They take effect together with its
- * result, unless it throws or rejects its command. Not thread-safe.
+ * result, unless it throws, or rejects its command without {@link #keepOnRejection}. Not thread-safe.
  *
  * <p>A fold may read 10,000 rows and write 1,000, with 4 MiB each way and 128 KiB in one row. A query may read as much.
  * Beyond that, or if any other call here fails, the command or query is refused, even if it catches the exception.
@@ -54,6 +54,23 @@ public interface Rows {
      * @param key the row's key
      */
     void delete(Table<?> table, String key);
+
+    /**
+     * Keeps all of this fold's changes to rows even if it rejects its command, like its entity and its actions. Below
+     * feature level 7, a command that depends on this is refused.
+     *
+     * @since 0.5.0
+     */
+    default void keepOnRejection() {}
+
+    /**
+     * Confirms that a rejection discards this fold's changes to rows, as it does by default. Without this call or
+     * {@link #keepOnRejection}, the leader warns if such a rejection has actions or changes the entity. The last of
+     * these calls counts.
+     *
+     * @since 0.5.0
+     */
+    default void discardOnRejection() {}
 
     /**
      * A {@link io.murmuration.machine.Fold} that also receives its entity's rows.

@@ -54,6 +54,17 @@ public final class EntityRows implements Rows {
     private long readBytes;
     private long heldBytes = PageQuery.BYTES_MAX / 2;
     private boolean hasPut;
+    private OnRejection onRejection = OnRejection.UNDECIDED;
+
+    /** What the fold wants a rejection to do with its changes. */
+    public enum OnRejection {
+        /** It has not chosen. */
+        UNDECIDED,
+        /** It has called {@link Rows#keepOnRejection}. */
+        KEEP,
+        /** It has called {@link Rows#discardOnRejection}. */
+        DISCARD
+    }
 
     /** The rows of an entity, for a fold or, without {@code meta}, for a query. */
     public EntityRows(Kinds kinds, Kind kind, String entity, EntityTable table, @Nullable Meta meta) {
@@ -79,6 +90,26 @@ public final class EntityRows implements Rows {
         if (failure != null) {
             throw failure;
         }
+    }
+
+    /** Whether the fold has put a row, or deleted one that existed. */
+    public boolean hasChanges() {
+        return writer != null && writer.bytes() > 0;
+    }
+
+    /** The fold's choice. */
+    public OnRejection onRejection() {
+        return onRejection;
+    }
+
+    @Override
+    public void keepOnRejection() {
+        onRejection = OnRejection.KEEP;
+    }
+
+    @Override
+    public void discardOnRejection() {
+        onRejection = OnRejection.DISCARD;
     }
 
     /** Undoes all changes. */

@@ -1,0 +1,32 @@
+package io.murmuration.machine;
+
+import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.Response;
+import io.murmuration.machine.spi.EntityTable;
+
+/** What the leader logs about the folds of entities. The text before the parenthesis limits how often it does. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+final class FoldWarnings {
+    private FoldWarnings() {}
+
+    static void rowsDiscarded(EntityTable table, Object command, String key) {
+        warn(
+                table,
+                "a rejection of " + nameOf(command) + " discards its changes to rows but keeps its actions and entity"
+                        + " (choose with Rows.keepOnRejection or Rows.discardOnRejection) entity=" + key);
+    }
+
+    private static void warn(EntityTable table, String sentence) {
+        if (table instanceof Cells cells) {
+            cells.warn(sentence);
+        }
+    }
+
+    private static String nameOf(Object command) {
+        if (command instanceof Response<?, ?> response) {
+            return "the answer to " + response.commandType().getSimpleName();
+        }
+        return (command instanceof Enum<?> constant ? constant.getDeclaringClass() : command.getClass())
+                .getSimpleName();
+    }
+}
