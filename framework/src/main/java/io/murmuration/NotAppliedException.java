@@ -1,5 +1,6 @@
 package io.murmuration;
 
+import io.murmuration.machine.internal.InvalidKeys;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,10 @@ public abstract sealed class NotAppliedException extends MurmurationException {
         }
     }
 
-    /** The fold rejected the command with {@code Applied.rejected}. The state that the fold returned is kept. */
+    /**
+     * The fold rejected the command with {@code Applied.rejected}, and the state that it returned is kept. Or else the
+     * framework has {@linkplain #refused refused} the command.
+     */
     public static sealed class Rejected extends NotAppliedException {
         private static final long serialVersionUID = 1L;
 
@@ -127,6 +131,18 @@ public abstract sealed class NotAppliedException extends MurmurationException {
          */
         public String reason() {
             return reason;
+        }
+
+        /**
+         * Returns whether the framework has refused the command, so that no result of its fold was kept. A retry whose
+         * reason is no longer retained cannot tell an invalid key from the fold's own rejection.
+         *
+         * @return true for {@link FoldThrew}, {@link KeyReused}, and an invalid key of the entity or of one that the
+         *     fold sends a command to; false if the fold has returned a rejection
+         * @since 0.5.0
+         */
+        public boolean refused() {
+            return this instanceof FoldThrew || this instanceof KeyReused || InvalidKeys.isReason(reason);
         }
 
         /**

@@ -1,19 +1,34 @@
 package io.murmuration.machine;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a command that a fold has sent with {@link Applied#request}. It lacks the text of a rejection, so that
- * rewording one cannot change a state.
+ * rewording one cannot change a state. Only the first three components count for {@code equals} and {@code toString}.
  *
  * @param outcome what the receiver did
  * @param reply the reply of an accepted command; null for a {@code Command<Void>}, and for any other outcome
  * @param rejection the value that the receiver has passed to {@link Applied#rejectedWith}, or null
+ * @param refused whether the outcome is {@code REJECTED} because the framework has refused the command, for example for
+ *     an invalid key. The receiver is then unchanged, and its leader logs the cause. It is false unless the groups of
+ *     both entities have feature level 7 (since 0.5.0)
  * @param <R> the type of the reply
  * @since 0.4.0
  */
 public record Answer<R>(
-        Outcome outcome, @Nullable R reply, @Nullable Object rejection) {
+        Outcome outcome, @Nullable R reply, @Nullable Object rejection, boolean refused) {
+    /**
+     * Creates an answer that is no refusal.
+     *
+     * @param outcome what the receiver did
+     * @param reply the reply, or null
+     * @param rejection the value of a typed rejection, or null
+     */
+    public Answer(Outcome outcome, @Nullable R reply, @Nullable Object rejection) {
+        this(outcome, reply, rejection, false);
+    }
+
     /**
      * What the receiver did with a request.
      *
@@ -22,7 +37,7 @@ public record Answer<R>(
     public enum Outcome {
         /** Its fold has accepted the command. */
         ACCEPTED,
-        /** Its fold has rejected the command. */
+        /** Its fold has rejected the command, or the framework has {@linkplain Answer#refused refused} it. */
         REJECTED,
         /** An operator has discarded the request or its answer. The command may or may not be applied. */
         UNKNOWN
@@ -31,6 +46,25 @@ public record Answer<R>(
     /** {@return whether the receiver is known to have accepted the command} */
     public boolean accepted() {
         return outcome == Outcome.ACCEPTED;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Answer<?> that
+                && outcome == that.outcome
+                && Objects.equals(reply, that.reply)
+                && Objects.equals(rejection, that.rejection);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(outcome, reply, rejection);
+    }
+
+    /** A fold may have stored this text, so it never changes. */
+    @Override
+    public String toString() {
+        return "Answer[outcome=" + outcome + ", reply=" + reply + ", rejection=" + rejection + "]";
     }
 
     /**

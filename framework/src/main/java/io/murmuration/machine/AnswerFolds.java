@@ -2,6 +2,8 @@ package io.murmuration.machine;
 
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Refusals;
@@ -32,19 +34,26 @@ final class AnswerFolds {
     private static <E> Applied<Entities<E>, Void> receive(
             Map<Class<?>, Fold<Entities<E>, Object, Object>> folds, Entities<E> state, Request<?> request, Meta meta) {
         Applied<Entities<E>, Object> result;
+        boolean refused;
         try {
             result = Objects.requireNonNull(folds.get(request.commandType())).apply(state, request.command(), meta);
+            refused = InvalidKeys.isRefusal(result);
         } catch (RuntimeException thrown) {
             if (!Refusals.isOfInput(thrown)) {
                 throw thrown;
             }
             // A retry would not help, and would hold up the later requests of its key.
-            result = Applied.rejected(state, String.valueOf(thrown.getMessage()));
+            result = FoldWarnings.refused(
+                    (EntityState<E>) state, request.command(), String.valueOf(thrown.getMessage()));
+            refused = true;
         }
         StateMachine.requireDeclaredRejection(request.commandType(), result.rejection());
         Response<?, ?> response = result.reason() == null
                 ? request.answered(Response.Status.ACCEPTED, result.reply())
                 : request.answered(Response.Status.REJECTED, result.rejection());
+        if (refused && FoldRules.of(((EntityState<E>) state).table()).keepsWork()) {
+            response = response.markedAsRefused();
+        }
         return new Applied<Entities<E>, Void>(result.state(), null, result.reason(), null, result.actions())
                 .withActions(List.of(response.emit()));
     }
@@ -68,8 +77,12 @@ final class AnswerFolds {
         }
         Kind kind = Kinds.of(state.schema()).named(response.kind());
         var fold = (Answer.Fold<E, Object, Object>) kind.answerFold(response.commandType());
-        Applied<Entities<E>, Void> result = new EntityFold<E, Object, Void>(
-                        (entity, rows, any, at) -> fold.apply(entity, rows, response.command(), response.answer(), at))
+        Applied<Entities<E>, Void> result = new EntityFold<E, Object, Void>((entity, rows, any, at) -> fold.apply(
+                        entity,
+                        rows,
+                        response.command(),
+                        response.answer(cells.rules().keepsWork()),
+                        at))
                 .apply(state.with(cells.with(pending, null, meta.index())), kind, response.sender(), response, meta);
         // Nobody receives the value of a rejection.
         return new Applied<>(result.state(), null, result.reason(), null, result.actions());

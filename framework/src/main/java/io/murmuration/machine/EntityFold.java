@@ -4,6 +4,7 @@ import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.EntityRows;
 import io.murmuration.machine.internal.EntityRows.OnRejection;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Maintenance;
@@ -21,14 +22,12 @@ import java.util.Objects;
 /** Applies the fold of one entity to the table. Replay depends on all of this, including the texts and timer keys. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>, C, R> {
-    private static final String KEY_RULE = " must have 1 to " + Keys.LENGTH_MAX + " characters of valid Unicode.";
-
     @Override
     public Applied<Entities<E>, R> apply(Entities<E> entities, C command, Meta meta) {
         EntityState<E> state = (EntityState<E>) entities;
         String key = state.schema().keyOf(Objects.requireNonNull(command));
         return key == null
-                ? Applied.rejected(state, "The key of an entity" + KEY_RULE)
+                ? FoldWarnings.refused(state, command, InvalidKeys.OF_ENTITY)
                 : apply(state, Objects.requireNonNull(Kinds.of(state.schema()).ofCommand(command)), key, command, meta);
     }
 
@@ -46,11 +45,10 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
             if (action instanceof Action.Emit emit
                     && kinds.ofCommand(Request.unwrap(emit.effect())) != null
                     && schema.keyOf(emit.effect()) == null) {
-                String reason = "The key of the receiving entity" + KEY_RULE;
                 if (command instanceof Response<?, ?>) {
-                    throw Refusals.of(reason); // keeps the answer pending
+                    throw Refusals.of(InvalidKeys.OF_RECEIVER); // keeps the answer pending
                 }
-                return Applied.rejected(state, reason);
+                return FoldWarnings.refused(state, command, InvalidKeys.OF_RECEIVER);
             }
         }
         if (result.reason() != null && !keepsRows(rows)) {

@@ -1,7 +1,9 @@
 package io.murmuration.machine;
 
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Response;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.EntityTable;
 
 /** What the leader logs about the folds of entities. The text before the parenthesis limits how often it does. */
@@ -14,6 +16,14 @@ final class FoldWarnings {
                 table,
                 "a rejection of " + nameOf(command) + " discards its changes to rows but keeps its actions and entity"
                         + " (choose with Rows.keepOnRejection or Rows.discardOnRejection) entity=" + key);
+    }
+
+    /** Logs the cause of a refusal that takes the form of a rejection, and returns that rejection. */
+    static <E, R> Applied<Entities<E>, R> refused(EntityState<E> state, Object command, String reason) {
+        if (FoldRules.of(state.table()).keepsWork()) {
+            warn(state.table(), "refuses the command " + nameOf(command) + " (" + reason + ")");
+        }
+        return Applied.rejected(state, reason);
     }
 
     private static void warn(EntityTable table, String sentence) {

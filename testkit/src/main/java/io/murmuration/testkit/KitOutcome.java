@@ -40,7 +40,7 @@ record KitOutcome(
         if (command instanceof Request<?> request) {
             Action.Emit last =
                     (Action.Emit) result.actions().get(result.actions().size() - 1);
-            Answer<?> answer = ((Response<?, ?>) last.effect()).answer();
+            Answer<?> answer = ((Response<?, ?>) last.effect()).answer(true);
             return folded(
                     (Command<?>) request.command(),
                     new Applied<>(

@@ -126,7 +126,7 @@ public final class ShardedTestKit<S> {
         return on(sent.sender(), shard -> shard.completed(sent.effectKey()).and())
                 .on(service.shardOf(command), shard -> {
                     Then<S, R> then = shard.received(command).thenFolded();
-                    checks.accept(then);
+                    checks.accept(sent.command() instanceof Request<?> ? then : then.thenNotRefused());
                     return then.and();
                 });
     }

@@ -10,6 +10,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CombinedKeys;
+import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.EntityState;
@@ -639,6 +640,11 @@ public final class StateMachineTestKit<S> {
             return requireLast(
                     "be folded without an exception",
                     last -> last.kind() == KitOutcome.Kind.REPLIED || last.kind() == KitOutcome.Kind.REJECTED);
+        }
+
+        Then<S, R> thenNotRefused() {
+            return requireLast(
+                    "be applied, because its sender retries it", last -> !InvalidKeys.isReason(last.reason()));
         }
 
         private List<PendingTimer> timersOf(String key) {

@@ -13,12 +13,14 @@ import java.util.UUID;
  * @param id identifies the request
  * @param kind the sender's kind
  * @param sender the sender's key
- * @param key the effect key of the request
+ * @param key the effect key of the request, after the mark of a {@linkplain #markedAsRefused refusal}
  * @param command the requested command
  * @param status the outcome
  */
 public record Response<C, V>(UUID id, String kind, String sender, String key, C command, Status status, List<V> value)
         implements Carrier<C> {
+    private static final String REFUSED = "refused ";
+
     /** The outcomes of {@link Answer}, and one more. */
     public enum Status {
         /** The value is the reply. */
@@ -35,15 +37,32 @@ public record Response<C, V>(UUID id, String kind, String sender, String key, C 
 
     /** Sends it. The answers of one receiver to the requests of one effect key keep their order. */
     public Action.Emit emit() {
-        return new Action.Emit("answer/" + key, this);
+        return new Action.Emit("answer/" + (isMarked() ? key.substring(mark().length()) : key), this);
     }
 
-    /** What the sender's fold receives. */
-    public Answer<Object> answer() {
+    /**
+     * Says that the framework has refused the request. The mark is in the key, which a sender does not read, because
+     * its shard may run a release that could not decode another status or component.
+     */
+    public Response<C, V> markedAsRefused() {
+        return new Response<>(id, kind, sender, mark() + key, command, status, value);
+    }
+
+    /** It includes the id, so that no application's key is taken for it. */
+    private String mark() {
+        return REFUSED + id + " ";
+    }
+
+    private boolean isMarked() {
+        return key.startsWith(REFUSED) && key.startsWith(mark());
+    }
+
+    /** What the sender's fold receives. It may see the mark only if all members of its group do. */
+    public Answer<Object> answer(boolean readsMark) {
         Object only = value.isEmpty() ? null : value.get(0);
         return switch (status) {
             case ACCEPTED -> new Answer<>(Answer.Outcome.ACCEPTED, only, null);
-            case REJECTED -> new Answer<>(Answer.Outcome.REJECTED, null, only);
+            case REJECTED -> new Answer<>(Answer.Outcome.REJECTED, null, only, readsMark && isMarked());
             case UNKNOWN, DISCARDED, ABANDONED -> new Answer<>(Answer.Outcome.UNKNOWN, null, null);
         };
     }

@@ -8,7 +8,10 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.InheritedLimits;
+import io.murmuration.machine.internal.InvalidKeys;
+import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
@@ -156,6 +159,11 @@ public final class ShardMachine<S> {
         Received received = mailbox.received().plus(envelope.sender(), envelope.sequence());
         Applied<ShardState<S>, Object> result =
                 apply(mailbox.with(received), state.content(), (Command<?>) envelope.command(), meta);
+        if (InvalidKeys.isRefusal(result)
+                && state.content() instanceof EntityState<?> entities
+                && FoldRules.of(entities.table()).keepsWork()) {
+            throw Refusals.of(String.valueOf(result.reason())); // without a receipt, the sender keeps the command
+        }
         Receipt receipt = result.reason() == null ? Receipt.APPLIED : Receipt.REJECTED;
         return new Applied<>(result.state(), receipt, null, null, result.actions());
     }
