@@ -80,7 +80,8 @@ public record Answer<R>(
         /**
          * {@return the next entity}
          *
-         * @param entity the sender as it is now, or the initial entity if it does not exist
+         * @param entity the sender as it is now, or the initial entity if it does not exist. If it was deleted and
+         *     another entity has its key, only the effects, requests and events of the result are kept
          * @param rows its rows
          * @param request the command that it has sent
          * @param answer the result

@@ -3,6 +3,7 @@ package io.murmuration.machine;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
@@ -83,7 +84,13 @@ final class AnswerFolds {
                         response.command(),
                         response.answer(cells.rules().keepsWork()),
                         at))
-                .apply(state.with(cells.with(pending, null, meta.index())), kind, response.sender(), response, meta);
+                .apply(
+                        state.with(cells.with(pending, null, meta.index())),
+                        kind,
+                        response.sender(),
+                        Incarnations.ifDeleted(cells, response, pending),
+                        response,
+                        meta);
         // Nobody receives the value of a rejection.
         return new Applied<>(result.state(), null, result.reason(), null, result.actions());
     }

@@ -4,6 +4,7 @@ import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.EntityRows;
 import io.murmuration.machine.internal.EntityRows.OnRejection;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.Kinds;
@@ -18,6 +19,7 @@ import io.murmuration.machine.spi.EntityTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Applies the fold of one entity to the table. Replay depends on all of this, including the texts and timer keys. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
@@ -28,18 +30,34 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         String key = state.schema().keyOf(Objects.requireNonNull(command));
         return key == null
                 ? FoldWarnings.refused(state, command, InvalidKeys.OF_ENTITY)
-                : apply(state, Objects.requireNonNull(Kinds.of(state.schema()).ofCommand(command)), key, command, meta);
+                : apply(
+                        state,
+                        Objects.requireNonNull(Kinds.of(state.schema()).ofCommand(command)),
+                        key,
+                        null,
+                        command,
+                        meta);
     }
 
+    /**
+     * {@code former} is the incarnation of a deleted entity that gets an answer, and otherwise null. Its fold can bring
+     * it back, unless a successor has the key.
+     */
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the table holds what the folds have returned
-    Applied<Entities<E>, R> apply(EntityState<E> state, Kind kind, String key, C command, Meta meta) {
+    Applied<Entities<E>, R> apply(
+            EntityState<E> state, Kind kind, String key, @Nullable String former, C command, Meta meta) {
         EntitySchema<E> schema = state.schema();
         Kinds kinds = Kinds.of(schema);
         EntityTable.Slot slot = kind.slot(state.table(), key);
         Object stored = slot.entity();
-        E before = (E) (stored != null ? stored : state.table().copyOf(kind.initial()));
+        E successor = former == null ? null : (E) stored;
+        Object own = former == null ? stored : null;
+        E before = (E) (own != null ? own : state.table().copyOf(kind.initial()));
         EntityRows rows = new EntityRows(kinds, kind, key, state.table(), meta);
-        Applied<E, R> result = run(before, before == kind.initial() && stored == null, rows, command, meta);
+        if (successor != null) {
+            rows.hideStored();
+        }
+        Applied<E, R> result = run(before, before == kind.initial() && own == null, rows, command, meta);
         for (Action action : result.actions()) {
             // Its receiver would reject it after this entity has changed, and nobody would be told.
             if (action instanceof Action.Emit emit
@@ -51,19 +69,31 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 return FoldWarnings.refused(state, command, InvalidKeys.OF_RECEIVER);
             }
         }
-        if (result.reason() != null && !keepsRows(rows)) {
+        if (successor != null) {
+            if (leavesData(kind, rows, result)) {
+                FoldWarnings.successorProtected(state.table(), command, key);
+            }
+            result = sparing(successor, rows, result);
+        } else if (result.reason() != null && !keepsRows(rows)) {
             checkRollBack(rows, before, result, command, key);
             rows.rollBack();
         }
         boolean staysAbsent =
                 stored == null && !rows.hasPut() && state.table().isUnchanged(kind.initial(), result.state());
         boolean deleted = result.actions().contains(new Action.Delete());
+        E after = staysAbsent || deleted ? null : result.state();
+        boolean tracked = kind.sendsRequests() && FoldRules.of(state.table()).keepsWork();
+        String sender = former != null || (tracked && (stored != null || after != null)) ? former : Incarnations.ANY;
         List<Action> actions =
-                result.actions().isEmpty() ? List.of() : scoped(result.actions(), key, kind, kinds, rows, meta);
+                result.actions().isEmpty() ? List.of() : scoped(result.actions(), key, sender, kind, kinds, rows, meta);
         if (deleted && rows.deleteAll()) {
             actions.add(Maintenance.SWEEP.timer());
         }
-        E after = staysAbsent || deleted ? null : result.state();
+        if (tracked && stored != null && deleted) {
+            rows.updateIncarnation(Incarnations.after(meta));
+        } else if (tracked && command instanceof Response<?, ?>) {
+            rows.updateIncarnation(stored == null && after != null ? former : null);
+        }
         rows.reindexEntity(after, meta.version());
         EntityTable.Slot current = rows.table() == state.table() ? slot : kind.slot(rows.table(), key);
         return new Applied<>(
@@ -72,6 +102,21 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 result.reason(),
                 result.rejection(),
                 actions);
+    }
+
+    private static boolean leavesData(Kind kind, EntityRows rows, Applied<?, ?> result) {
+        return result.actions().stream().anyMatch(Action.Schedule.class::isInstance)
+                || (!result.actions().contains(new Action.Delete())
+                        && (rows.hasPut() || !rows.table().isUnchanged(kind.initial(), result.state())));
+    }
+
+    /** Keeps only effects and events. The successor is stored as it was, which makes its key their owner. */
+    private Applied<E, R> sparing(E successor, EntityRows hidden, Applied<E, R> result) {
+        hidden.rollBack();
+        List<Action> outgoing = result.actions().stream()
+                .filter(action -> action instanceof Action.Emit || action instanceof Action.Publish)
+                .toList();
+        return new Applied<>(successor, result.reply(), result.reason(), result.rejection(), outgoing);
     }
 
     private static boolean keepsRows(EntityRows rows) {
@@ -114,7 +159,13 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
     }
 
     private static List<Action> scoped(
-            List<Action> actions, String key, Kind kind, Kinds kinds, EntityRows rows, Meta meta) {
+            List<Action> actions,
+            String key,
+            @Nullable String sender,
+            Kind kind,
+            Kinds kinds,
+            EntityRows rows,
+            Meta meta) {
         String prefix = TimerKey.prefix(kind.name(), key);
         List<Action> scoped = new ArrayList<>(actions.size());
         for (Action action : actions) {
@@ -133,7 +184,7 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                 var unused = kind.answerFold(asked.commandType());
                 Request<?> request =
                         new Request<>(meta.id(scoped.size()), kind.name(), key, emit.key(), asked.command());
-                rows.await(request);
+                rows.await(request, sender);
                 scoped.add(new Action.Emit(emit.key(), request));
             } else if (action instanceof Action.Publish published) {
                 scoped.add(published.key().isEmpty() ? new Action.Publish(key, published.event()) : published);

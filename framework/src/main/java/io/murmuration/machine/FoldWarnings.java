@@ -18,6 +18,14 @@ final class FoldWarnings {
                         + " (choose with Rows.keepOnRejection or Rows.discardOnRejection) entity=" + key);
     }
 
+    static void successorProtected(EntityTable table, Object answer, String key) {
+        warn(
+                table,
+                "discards the entity, rows and timers from " + nameOf(answer)
+                        + " (its sender was deleted, and another entity has the key; compensate with an emitted command) entity="
+                        + key);
+    }
+
     /** Logs the cause of a refusal that takes the form of a rejection, and returns that rejection. */
     static <E, R> Applied<Entities<E>, R> refused(EntityState<E> state, Object command, String reason) {
         if (FoldRules.of(state.table()).keepsWork()) {

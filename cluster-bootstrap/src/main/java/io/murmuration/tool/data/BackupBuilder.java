@@ -10,11 +10,13 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityRefused;
@@ -216,7 +218,10 @@ final class BackupBuilder implements Item.Sink, Closeable {
                             application.kinds().named(awaited.owner().kind()).name(),
                             awaited.owner().key(),
                             awaited.request()),
-                    CellLayout.present());
+                    awaited.incarnation().getBytes(UTF_8));
+            if (!awaited.incarnation().equals(Incarnations.ANY)) {
+                shard.featureLevel = FeatureLevel.KEPT_WORK;
+            }
         } else if (item instanceof Item.Timer timer) {
             shard.managed.timer(new ManagedState.Timer(
                     timer.key(),
@@ -377,6 +382,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         Item.Shard start = new Item.Shard(new EntryId(1, 1), 0, 0, 0, ManagedState.Retention.INITIAL);
         Blocks head = NewShard.head(
                 id,
+                FeatureLevel.CHECKED_REPLAY,
                 start,
                 application.codecOf(PlacementMachine.MACHINE).encodeState(map, Long.MAX_VALUE),
                 ManagedState.EMPTY);

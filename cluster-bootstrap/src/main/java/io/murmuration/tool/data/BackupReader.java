@@ -1,5 +1,7 @@
 package io.murmuration.tool.data;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.murmuration.BackupInfo;
 import io.murmuration.core.apply.feed.EventRow;
 import io.murmuration.core.apply.feed.FeedLoader;
@@ -15,6 +17,7 @@ import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.sharding.shard.Mail;
@@ -32,7 +35,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -134,8 +136,9 @@ final class BackupReader {
                     .toList()) {
                 pass(shard, itemOf(each, null, head), sink);
             }
+            Incarnations.Reader requests = new Incarnations.Reader();
             for (Row row = rows.next(); row != null; row = rows.next()) {
-                pass(shard, garbage.includes(row.key()) ? null : itemOf(row, head), sink);
+                pass(shard, garbage.includes(row.key()) ? null : itemOf(row, head, requests), sink);
             }
         }
     }
@@ -146,7 +149,7 @@ final class BackupReader {
         }
     }
 
-    private @Nullable Item itemOf(Row row, Snapshot head) {
+    private @Nullable Item itemOf(Row row, Snapshot head, Incarnations.Reader requests) {
         if (CellKeys.holdsValue(row.key())) {
             return cellOf(row);
         }
@@ -170,9 +173,12 @@ final class BackupReader {
                     projection.rebuilds() == ProjectionRecord.Rebuilds.ALWAYS,
                     projection.isRetired());
         }
-        List<String> awaited = CellLayout.partsOfAwaited(row.key());
-        if (!awaited.isEmpty()) {
-            return new Item.Awaited(new Item.Owner(awaited.get(0), awaited.get(1)), UUID.fromString(awaited.get(2)));
+        if (Incarnations.Reader.reads(row.key())) {
+            Incarnations.Awaited awaited = requests.next(row.key(), new String(row.value(), UTF_8));
+            return awaited == null
+                    ? null
+                    : new Item.Awaited(
+                            new Item.Owner(awaited.kind(), awaited.entity()), awaited.request(), awaited.incarnation());
         }
         RowCounters counters = head.managed().rows();
         Record content = counters == null ? null : RowFormat.liveContentOf(row, counters);

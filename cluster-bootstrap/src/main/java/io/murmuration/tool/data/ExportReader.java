@@ -12,6 +12,7 @@ import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityRefused;
@@ -141,7 +142,13 @@ final class ExportReader {
                         line,
                         stored -> application.codec.decodeState(
                                 new EncodedState(stored.serializer(), stored.manifest(), Blocks.of(stored.bytes())))));
-            case "awaited" -> new Item.Awaited(ownerOf(line), line.parsed("name", UUID::fromString));
+            case "awaited" ->
+                new Item.Awaited(
+                        ownerOf(line),
+                        line.parsed("name", UUID::fromString),
+                        line.has("meta.incarnation")
+                                ? Long.toString(line.count("meta.incarnation"))
+                                : Incarnations.ANY);
             case "timer" -> timerOf(line);
             case "effect" ->
                 new Item.Effect(

@@ -7,6 +7,7 @@ import io.murmuration.codec.ValueJson;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
+import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.tool.cli.Output;
 import java.io.IOException;
@@ -106,6 +107,9 @@ record ExportWriter(Application application, OutputStream out) implements Item.S
             return textOf(state, meta);
         } else if (item instanceof Item.Awaited awaited) {
             owned(line, awaited.owner()).put("name", awaited.request().toString());
+            if (!awaited.incarnation().equals(Incarnations.ANY)) {
+                meta.put("incarnation", Long.parseLong(awaited.incarnation()));
+            }
             return null;
         } else if (item instanceof Item.Timer timer) {
             TimerKey parts = application.hasEntities() ? TimerKey.of(timer.key()) : null;

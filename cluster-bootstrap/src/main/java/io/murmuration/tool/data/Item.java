@@ -6,6 +6,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Incarnations;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -53,8 +54,8 @@ sealed interface Item {
     /** An entity, or unless the table is empty one of its rows. */
     record Cell(Owner owner, String table, String row, Object value, Encoded stored) implements Item {}
 
-    /** An entity awaits the answer to a request. */
-    record Awaited(Owner owner, UUID request) implements Item {}
+    /** An entity awaits the answer to a request. See {@link Incarnations.Awaited}. */
+    record Awaited(Owner owner, UUID request, String incarnation) implements Item {}
 
     /** A timer under its stored key, and why it is set aside. */
     record Timer(String key, long dueInMillis, @Nullable String setAside, Encoded command) implements Item {}

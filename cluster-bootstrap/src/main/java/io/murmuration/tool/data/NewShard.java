@@ -61,6 +61,9 @@ final class NewShard {
 
     long keysHash;
 
+    /** The lowest level whose rules understand all rows. */
+    int featureLevel = FeatureLevel.CHECKED_REPLAY;
+
     private final Sorter rows;
     private final Application application;
     private final LongFunction<String> origins;
@@ -127,6 +130,7 @@ final class NewShard {
         Blocks head = application.hasEntities()
                 ? head(
                         id,
+                        featureLevel,
                         start,
                         empty.get(),
                         new ManagedState(start.version(), List.of(), List.of(), retention, List.of(), counters))
@@ -143,12 +147,12 @@ final class NewShard {
         });
     }
 
-    static Blocks head(UUID id, Item.Shard start, EncodedState state, ManagedState managed) {
+    static Blocks head(UUID id, int featureLevel, Item.Shard start, EncodedState state, ManagedState managed) {
         return SnapshotFormat.toBlocks(
                 new Snapshot(
                         id,
                         start.last(),
-                        Members.NONE.withFeatureLevel(FeatureLevel.CHECKED_REPLAY),
+                        Members.NONE.withFeatureLevel(featureLevel),
                         start.timeMillis(),
                         start.elapsedMillis(),
                         start.timeMillis(),
@@ -176,6 +180,7 @@ final class NewShard {
         }
         return head(
                 id,
+                featureLevel,
                 start,
                 new EncodedState(state.serializer(), state.manifest(), Blocks.of(state.bytes())),
                 new ManagedState(

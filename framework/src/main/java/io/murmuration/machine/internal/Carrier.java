@@ -2,7 +2,6 @@ package io.murmuration.machine.internal;
 
 import io.murmuration.machine.Command;
 import io.murmuration.machine.spi.Relayed;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -54,11 +53,9 @@ public sealed interface Carrier<C> extends Command<Void> permits Request, Respon
 
     /** The ids of the requests whose senders await an answer. */
     static List<UUID> awaitedIn(Cells cells) {
-        List<UUID> ids = new ArrayList<>();
-        cells.scanPrefix(
-                CellKeys.Space.PENDING.key(),
-                cell -> ids.add(UUID.fromString(CellKeys.parts(cell.key()).get(2))));
-        return ids;
+        return Incarnations.awaitedIn(cells).stream()
+                .map(Incarnations.Awaited::request)
+                .toList();
     }
 
     /** Whether a manifest is that of a carrier, alone or relayed. */

@@ -35,7 +35,10 @@ public final class CellKeys {
         SHARED_INDEX(5),
         /** Index, entity, generation, sort key and row key. */
         OWN_INDEX(6),
-        /** Kind, entity and id of a request that awaits its answer. */
+        /**
+         * Kind, entity and id of a request that awaits its answer, to its sender's incarnation. Without an id, to the
+         * current one. See {@link Incarnations}.
+         */
         PENDING(7);
 
         private final byte code;

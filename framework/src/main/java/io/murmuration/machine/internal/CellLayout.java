@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.machine.internal.CellKeys.Space;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -34,20 +33,13 @@ public final class CellLayout {
         return Space.PENDING.key(kind, entity, request.toString());
     }
 
-    /** The kind, entity and request in such a key, or nothing for any other key. */
-    public static List<String> partsOfAwaited(byte[] key) {
-        return Space.PENDING.includes(key) ? CellKeys.parts(key) : List.of();
-    }
-
-    /** The stored value of that cell, and of an index entry. */
-    public static byte[] present() {
-        return CellKeys.PRESENT.getBytes(UTF_8);
-    }
-
     /** Visits the requests whose answers an entity awaits. Returns whether the visitor has stopped it. */
     public static boolean scanAwaited(Cells cells, String kind, String entity, Predicate<String> continues) {
-        return cells.scanPrefix(
-                        Space.PENDING.key(kind, entity),
+        byte[] prefix = Space.PENDING.key(kind, entity);
+        return cells.scan(
+                        CellKeys.after(prefix),
+                        CellKeys.endOf(prefix),
+                        false,
                         cell -> continues.test(CellKeys.parts(cell.key()).get(2)))
                 != null;
     }
@@ -96,7 +88,8 @@ public final class CellLayout {
             }
             for (IndexSpec<?, ?> index : relation.indices().values()) {
                 if (index.existsIn(version)) {
-                    index.entries(key, index.sortKey(key, value)).forEach(entry -> cells.accept(entry, present()));
+                    index.entries(key, index.sortKey(key, value))
+                            .forEach(entry -> cells.accept(entry, CellKeys.PRESENT.getBytes(UTF_8)));
                 }
             }
         }

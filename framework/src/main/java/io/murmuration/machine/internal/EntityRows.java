@@ -112,6 +112,14 @@ public final class EntityRows implements Rows {
         onRejection = OnRejection.DISCARD;
     }
 
+    /** Shows the fold only the rows that it puts, in a generation that no entity has. They must be rolled back. */
+    public void hideStored() {
+        generations = new HashMap<>();
+        for (Relation table : kind.tables) {
+            generations.put(table.name(), "-1");
+        }
+    }
+
     /** Undoes all changes. */
     public void rollBack() {
         writer = null;
@@ -320,8 +328,15 @@ public final class EntityRows implements Rows {
         return remain;
     }
 
-    /** Notes that the entity awaits the answer to a request. */
-    public void await(Carrier<?> request) {
-        writer().set(request.pendingKey(), CellKeys.PRESENT);
+    /** Notes that an incarnation of the entity awaits the answer to a request. Null stands for the current one. */
+    public void await(Carrier<?> request, @Nullable String incarnation) {
+        writer().set(
+                        request.pendingKey(),
+                        incarnation != null ? incarnation : Incarnations.current(cells(), kind.name(), entity));
+    }
+
+    /** Sets the entity's current incarnation, or keeps it if {@code next} is null, for as long as requests need it. */
+    public void updateIncarnation(@Nullable String next) {
+        Incarnations.update(writer(), kind.name(), entity, next);
     }
 }

@@ -72,6 +72,11 @@ public final class Kind {
         return commands;
     }
 
+    /** Whether its entities can send requests. */
+    public boolean sendsRequests() {
+        return !answers.isEmpty();
+    }
+
     /** The fold for the answers to a command. It throws if there is none. */
     public Answer.Fold<?, ?, ?> answerFold(Class<?> command) {
         Answer.Fold<?, ?, ?> fold = answers.get(command);
