@@ -1,0 +1,111 @@
+package io.murmuration.machine;
+
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.spi.EntityTable;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A machine of two kinds as plain Java, whose commands carry their folds. Its table acts like that of a dry run. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi
+final class ScriptedEntities {
+    static final Table<Integer> NUMBERS = Table.of("numbers", Integer.class);
+    static final Index<Integer, Integer> VALUE = NUMBERS.index("value", number -> number);
+
+    interface Body {
+        Applied<Long, Void> apply(long entity, Rows rows);
+    }
+
+    record Run(String key, Body body) implements Command<Void> {}
+
+    record Other(String key, Body body) implements Command<Void> {}
+
+    final List<String> warnings = new ArrayList<>();
+    int level = FeatureLevel.KEPT_WORK;
+    boolean dryRun = true;
+    int writes;
+    Answer<Void> answer;
+    Entities<Long> state;
+
+    private final StateMachine<Entities<Long>> machine;
+    private Body onAnswer;
+    private long index;
+
+    ScriptedEntities() {
+        machine = Entities.startingFrom(0L, Run.class, Run::key)
+                .table(NUMBERS)
+                .index(VALUE)
+                .index(Index.of("balance", Long.class, balance -> balance))
+                .onRows(Run.class, (entity, rows, run, meta) -> run.body().apply(entity, rows))
+                .onAnswer(Run.class, (entity, rows, run, result, meta) -> answered(entity, rows, result))
+                .kind(
+                        "others",
+                        Entities.startingFrom(0L, Other.class, Other::key)
+                                .onRows(
+                                        Other.class,
+                                        (entity, rows, other, meta) ->
+                                                other.body().apply(entity, rows))
+                                .onAnswer(
+                                        Run.class, (entity, rows, run, result, meta) -> answered(entity, rows, result)))
+                .emitting(Run.class)
+                .publishing(String.class, Duration.ofDays(1), 1 << 20)
+                .build();
+        EntityState<Long> initial = (EntityState<Long>) machine.initial();
+        state = initial.with(observed(Cells.class, initial.table()));
+    }
+
+    private Applied<Long, Void> answered(long entity, Rows rows, Answer<Void> result) {
+        answer = result;
+        return onAnswer.apply(entity, rows);
+    }
+
+    private <T> T observed(Class<T> type, Object target) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
+            writes += method.getName().equals("with") ? 1 : 0;
+            return switch (method.getName()) {
+                case "isDryRun" -> dryRun;
+                case "rules" -> new FoldRules(true, true, level >= FeatureLevel.KEPT_WORK);
+                case "warn" -> warnings.add((String) args[0]);
+                case "with" -> observed(Cells.class, method.invoke(target, args));
+                case "slot" -> observed(EntityTable.Slot.class, method.invoke(target, args));
+                default -> method.invoke(target, args);
+            };
+        }));
+    }
+
+    static Run idle(String key) {
+        return new Run(key, (entity, rows) -> Applied.of(entity));
+    }
+
+    Applied<?, ?> apply(Command<?> command) {
+        var result = machine.apply(state, command, new Meta(++index, 1, Instant.EPOCH, Duration.ZERO));
+        state = result.state();
+        return result;
+    }
+
+    /** Folds the entity {@code a}. */
+    Applied<?, ?> run(Body body) {
+        return apply(new Run("a", body));
+    }
+
+    /** The request or answer that a result begins with. */
+    static Carrier<?> sentBy(Applied<?, ?> result) {
+        return (Carrier<?>) ((Action.Emit) result.actions().get(0)).effect();
+    }
+
+    /** Applies a request, and then its answer with the given fold. */
+    Applied<?, ?> settle(Carrier<?> request, Body fold) {
+        return deliver(sentBy(apply(request)), fold);
+    }
+
+    Applied<?, ?> deliver(Carrier<?> response, Body fold) {
+        onAnswer = fold;
+        return apply(response);
+    }
+}
