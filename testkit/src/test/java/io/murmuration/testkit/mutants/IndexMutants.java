@@ -72,6 +72,22 @@ final class IndexMutants {
                         .withFaults(TABLES + "LOSS")
                         .caughtBy("ANSWER_ONCE")
                         .from(22),
+                Mutant.of("answer for a deleted sender not recognized", SOURCE, "the next entity with its key gets it")
+                        .patch("machine/AnswerFolds.java", "Incarnations.ifDeleted(cells, response, pending)", "null")
+                        .withFaults(TABLES + "LOSS")
+                        .caughtBy("LAW"),
+                Mutant.of("deleted sender overwrites its successor", SOURCE, "a new entity loses its data")
+                        .patch("machine/EntityFold.java", "result = sparing(successor, rows, result);", "")
+                        .withFaults(TABLES + "LOSS")
+                        .caughtBy("LAW"),
+                Mutant.of("rejection drops the rows that it keeps", SOURCE, "the entity and its rows disagree")
+                        .patch("machine/internal/EntityRows.java", "onRejection = OnRejection.KEEP;", "")
+                        .withFaults(TABLES + "LOSS")
+                        .caughtBy("LAW"),
+                Mutant.of("refusal not marked", SOURCE, "the sender takes it for the receiver's decision")
+                        .patch("machine/AnswerFolds.java", "response = response.markedAsRefused();", "")
+                        .withFaults(TABLES + "LOSS")
+                        .caughtBy("LAW"),
                 Mutant.of("second answer applied", SOURCE, "a discarded request is answered twice")
                         .patch("machine/AnswerFolds.java", "!pending.exists()", "false")
                         .caughtByUnitTest("io.murmuration.machine.RowsTest"

@@ -136,7 +136,8 @@ public final class SimulatorTrial implements Trial {
                             .upgradingTo(shelves.release(1))
                             .upgradingTo(shelves.release(2))
                             .keyed(Jobs::key)
-                            .always("the rows are those of the model", Shelves::rowsMatch),
+                            .always("the rows are those of the model", Shelves::rowsMatch)
+                            .always("each request gets its own answer once", Shelves::answersMatch),
                     seed,
                     shelves);
         }

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.scenario;
 
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Intervention;
 import io.murmuration.machine.Answer;
 import io.murmuration.machine.Applied;
@@ -18,8 +19,10 @@ import io.murmuration.machine.Rows;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.Batches;
-import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.EntityRows;
+import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
@@ -39,8 +42,8 @@ import org.pcollections.TreePSet;
 
 /**
  * Defines the built-in machine with rows, indices and requests. A shelf keeps a copy of its rows in the entity, as a
- * model of them. A clerk asks shelves to store items, and remembers which answers it awaits. Later releases add and
- * remove indices.
+ * model of them. A clerk asks shelves to store items, and remembers which answers it awaits. Some orders delete their
+ * clerk, whose answers must not reach the next one. Later releases add and remove indices.
  */
 public final class Shelves implements Workload {
     /** Keys that are prefixes of each other, need escaping, or are ordered differently in UTF-16 and UTF-8. */
@@ -56,6 +59,12 @@ public final class Shelves implements Workload {
 
     private static final int WEIGHT_MAX = 9;
 
+    /** Such items are stored although their command is rejected. */
+    private static final int KEPT_WEIGHT = WEIGHT_MAX + 2;
+
+    /** A clerk's request for such items uses an invalid row key. */
+    private static final int REFUSED_WEIGHT = -WEIGHT_MAX - 2;
+
     private final boolean sharded;
     private final List<String> keys;
     private final int shards;
@@ -65,7 +74,8 @@ public final class Shelves implements Workload {
 
     public record Shelf(TreePMap<String, Item> model) implements TableProfile.FewEntities, Batches.Small {}
 
-    record Clerk(TreePSet<Long> awaited, boolean surprised) {}
+    /** {@code level} is the feature level of its first order, and 0 for the initial clerk. */
+    record Clerk(TreePSet<Long> awaited, boolean surprised, int level) {}
 
     record TooHeavy(long ticket) {}
 
@@ -109,9 +119,9 @@ public final class Shelves implements Workload {
     /** The machine of version 0, 1 or 2. */
     public StateMachine<Entities<Shelf>> release(int version) {
         EntityBuilder<Clerk> clerks = Entities.startingFrom(
-                        new Clerk(TreePSet.empty(), false), Order.class, Order::clerk)
-                .on(Order.class, Shelves::order)
-                .onAnswer(Store.class, Shelves::stored)
+                        new Clerk(TreePSet.empty(), false, 0), Order.class, Order::clerk)
+                .onRows(Order.class, Shelves::order)
+                .onAnswer(Store.class, this::stored)
                 .pagingRows(Busy.class, busy -> BUSY.is(true).limitedTo(2), (page, busy) -> page)
                 .paging(Clerks.class, query -> new KeyRange(query.from(), Optional.empty(), 2), (page, query) -> page);
         EntityBuilder<Shelf> shelves = Entities.startingFrom(new Shelf(TreePMap.empty()), ToShelf.class, ToShelf::shelf)
@@ -150,12 +160,27 @@ public final class Shelves implements Workload {
     private static Applied<Shelf, Long> store(Shelf shelf, Rows rows, Store store, Meta meta) {
         TreePMap<String, Item> model = shelf.model();
         for (String key : store.items()) {
-            rows.put(ITEMS, key, new Item(store.weight()));
+            rows.put(ITEMS, isRefused(store) ? "" : key, new Item(store.weight()));
             model = model.plus(key, new Item(store.weight()));
+        }
+        if (store.weight() == KEPT_WEIGHT && levelOf(rows) >= FeatureLevel.KEPT_WORK) {
+            rows.keepOnRejection();
+            return Applied.rejectedWith(new Shelf(model), new TooHeavy(store.ticket()));
         }
         return store.weight() > WEIGHT_MAX
                 ? Applied.rejectedWith(shelf, new TooHeavy(store.ticket()))
                 : Applied.of(new Shelf(model), store.ticket());
+    }
+
+    /** What the model may expect depends on the level, which an application's fold does not see. */
+    private static int levelOf(Rows rows) {
+        return FoldRules.of(((EntityRows) rows).table()).keepsWork()
+                ? FeatureLevel.KEPT_WORK
+                : FeatureLevel.CHECKED_REPLAY;
+    }
+
+    private static boolean isRefused(Store store) {
+        return store.weight() == REFUSED_WEIGHT && store.ticket() > 0;
     }
 
     private static Applied<Shelf, List<Item>> take(Shelf shelf, Rows rows, Take take, Meta meta) {
@@ -174,19 +199,36 @@ public final class Shelves implements Workload {
                 : Applied.of(shelf).schedule("clear", Duration.ofMillis(clear.millis()), new Clear(clear.shelf(), 0));
     }
 
-    private static Applied<Clerk, Void> order(Clerk clerk, Order order, Meta meta) {
+    private static Applied<Clerk, Void> order(Clerk clerk, Rows rows, Order order, Meta meta) {
         Store store = order.store();
-        return Applied.of(new Clerk(clerk.awaited().plus(meta.index()), clerk.surprised()))
+        int level = clerk.level() == 0 ? levelOf(rows) : clerk.level();
+        Applied<Clerk, Void> result = Applied.of(
+                        new Clerk(clerk.awaited().plus(meta.index()), clerk.surprised(), level))
                 .request(order.clerk(), new Store(store.shelf(), store.items(), store.weight(), meta.index()));
+        return clerk.level() >= FeatureLevel.KEPT_WORK && store.weight() % 3 == 0 ? result.delete() : result;
     }
 
-    private static Applied<Clerk, Void> stored(Clerk clerk, Rows rows, Store store, Answer<Long> answer, Meta meta) {
+    private Applied<Clerk, Void> stored(Clerk clerk, Rows rows, Store store, Answer<Long> answer, Meta meta) {
+        if (clerk.level() == 0) { // a deleted clerk sometimes asks once more
+            return store.weight() > 0
+                    ? Applied.of(clerk)
+                            .request(store.shelf(), new Store(store.shelf(), store.items(), 0, store.ticket()))
+                    : Applied.of(clerk);
+        }
+        boolean right = clerk.awaited().contains(store.ticket())
+                && (answer.outcome() == Answer.Outcome.UNKNOWN || isExpected(answer, store, clerk));
+        return Applied.of(new Clerk(clerk.awaited().minus(store.ticket()), clerk.surprised() || !right, clerk.level()));
+    }
+
+    private boolean isExpected(Answer<Long> answer, Store store, Clerk clerk) {
+        if (isRefused(store)) {
+            // Another shard may have a lower level.
+            return !answer.accepted() && (answer.refused() || sharded || clerk.level() < FeatureLevel.KEPT_WORK);
+        }
         Answer<Long> expected = store.weight() > WEIGHT_MAX
                 ? new Answer<>(Answer.Outcome.REJECTED, null, new TooHeavy(store.ticket()))
                 : new Answer<>(Answer.Outcome.ACCEPTED, store.ticket(), null);
-        boolean right = clerk.awaited().contains(store.ticket())
-                && (answer.equals(expected) || answer.outcome() == Answer.Outcome.UNKNOWN);
-        return Applied.of(new Clerk(clerk.awaited().minus(store.ticket()), clerk.surprised() || !right));
+        return answer.equals(expected) && !answer.refused();
     }
 
     public static boolean rowsMatch(Entities<Shelf> shelves) {
@@ -212,8 +254,10 @@ public final class Shelves implements Workload {
                 .toList();
         return clerks.stream().noneMatch(Clerk::surprised)
                 && clerks.stream().mapToInt(clerk -> clerk.awaited().size()).sum()
-                        == Carrier.awaitedIn((Cells) ((EntityState<?>) state).table())
-                                .size();
+                        == Incarnations.awaitedIn((Cells) ((EntityState<?>) state).table()).stream()
+                                .map(Incarnations.Awaited::incarnation)
+                                .filter(List.of(Incarnations.ANY, Incarnations.DEFAULT)::contains)
+                                .count();
     }
 
     @Override
