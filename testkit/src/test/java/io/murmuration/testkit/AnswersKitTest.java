@@ -3,6 +3,7 @@ package io.murmuration.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -12,6 +13,9 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.Table;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.shard.ShardMachine;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,6 +102,50 @@ final class AnswersKitTest {
                         .get(service.shardOf("a"))
                         .find("a"))
                 .contains(new Heard(expected));
+    }
+
+    record Pass(String key, List<String> route) implements Command<Void> {
+        Pass next() {
+            return new Pass(
+                    route.get(0), route.subList(1, route.size()).stream().toList());
+        }
+    }
+
+    @Test
+    void aRefusalReachesItsSenderAcrossShards() {
+        var machine = Entities.startingFrom(new Heard(""), Pass.class, Pass::key)
+                .on(Pass.class, (heard, pass, meta) -> Applied.of(heard).request("k", pass.next()))
+                .onAnswer(
+                        Pass.class,
+                        (heard, rows, pass, answer, meta) ->
+                                Applied.of(new Heard(answer.outcome() + " " + answer.refused())))
+                .build();
+        var service = ShardedGroup.of("s", machine, ShardSettings.ofShards(5));
+        var settled = StateMachineTestKit.of(service)
+                .given(new Pass("a", List.of("b", "")))
+                .deliverAll();
+
+        assertThat(settled.states().get(service.shardOf("a")).find("a")).contains(new Heard("REJECTED true"));
+    }
+
+    @Test
+    void aShardGivesNoReceiptForARefusedCommand() {
+        var machine = Entities.startingFrom(new Heard(""), Pass.class, Pass::key)
+                .on(Pass.class, (heard, pass, meta) -> Applied.of(heard).emit("k", pass.next()))
+                .emitting(Pass.class)
+                .build();
+        var service = ShardedGroup.of("s", machine, ShardSettings.ofShards(1));
+        var shard = ShardMachine.of(service);
+        Meta meta = new Meta(1, 1, Instant.EPOCH, Duration.ZERO);
+        Pass first = new Pass("a", List.of("b", ""));
+        var sent = (Action.Emit)
+                shard.apply(shard.initial(), first, meta).actions().get(0);
+        Command<?> envelope = (Command<?>) sent.effect();
+
+        assertThatThrownBy(() -> shard.apply(shard.initial(), envelope, meta))
+                .hasMessageContaining("key of the receiving entity");
+        assertThatThrownBy(StateMachineTestKit.of(service).given(first)::deliverAll)
+                .hasMessageContainingAll("its sender retries it", "key of the receiving entity");
     }
 
     @Test

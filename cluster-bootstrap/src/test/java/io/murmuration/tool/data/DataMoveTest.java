@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.TreePMap;
 
 /** Moves running services, with commands in flight and lost acknowledgements, and lets them continue. */
@@ -123,6 +124,39 @@ final class DataMoveTest {
                             .orElse(List.of()))
                     .isEqualTo(paid);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void answersForDeletedSendersSpareTheSuccessorAfterAMove(boolean asJson) throws IOException {
+        Random random = new Random(1);
+        FoldedService service = new FoldedService(APPLICATION, layout(2), random);
+        for (int shards : new int[] {3, 0}) {
+            for (String purse : PURSES) {
+                for (int round = 0; round < 3; round++) {
+                    service.ask(service.shardOf(purse), null, new Purses.Scribble(purse, 0));
+                    service.ask(service.shardOf(purse), null, new Purses.Pay(purse, "shop", 5, ""));
+                }
+            }
+            Path moved = move(APPLICATION, service.backUp(next()), layout(shards), asJson);
+            service = new FoldedService(APPLICATION, layout(shards), random).restore(moved);
+        }
+        service = new FoldedService(APPLICATION, layout(0), random).restore(service.backUp(next()));
+        settle(service, random);
+
+        for (String purse : PURSES) {
+            assertThat(entities(service, purse).findOrInitial(purse)).isEqualTo(new Purses.Purse(-5, 1));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.CHECKED_REPLAY, FeatureLevel.KEPT_WORK})
+    void anImportHasTheLevelThatItsRequestsNeed(int level) throws IOException {
+        FoldedService service = new FoldedService(APPLICATION, layout(0), new Random(1), level);
+        service.ask(0, null, new Purses.Pay("ann", "shop", 5, ""));
+        service.restore(move(APPLICATION, service.backUp(next()), layout(0), true));
+
+        assertThat(service.shards.get(0).members().featureLevel()).isEqualTo(level);
     }
 
     private static EntityState<?> entities(FoldedService service, String key) {
