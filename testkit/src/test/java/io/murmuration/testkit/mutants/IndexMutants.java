@@ -79,7 +79,8 @@ final class IndexMutants {
                 Mutant.of("deleted sender overwrites its successor", SOURCE, "a new entity loses its data")
                         .patch("machine/EntityFold.java", "result = sparing(successor, rows, result);", "")
                         .withFaults(TABLES + "LOSS")
-                        .caughtBy("LAW"),
+                        .caughtBy("LAW")
+                        .from(4),
                 Mutant.of("rejection drops the rows that it keeps", SOURCE, "the entity and its rows disagree")
                         .patch("machine/internal/EntityRows.java", "onRejection = OnRejection.KEEP;", "")
                         .withFaults(TABLES + "LOSS")
@@ -87,7 +88,8 @@ final class IndexMutants {
                 Mutant.of("refusal not marked", SOURCE, "the sender takes it for the receiver's decision")
                         .patch("machine/AnswerFolds.java", "response = response.markedAsRefused();", "")
                         .withFaults(TABLES + "LOSS")
-                        .caughtBy("LAW"),
+                        .caughtBy("LAW")
+                        .from(2),
                 Mutant.of("second answer applied", SOURCE, "a discarded request is answered twice")
                         .patch("machine/AnswerFolds.java", "!pending.exists()", "false")
                         .caughtByUnitTest("io.murmuration.machine.RowsTest"
