@@ -22,7 +22,8 @@ final class FoldWarnings {
         warn(
                 table,
                 "discards the entity, rows and timers from " + nameOf(answer)
-                        + " (its sender was deleted, and another entity has the key; compensate with an emitted command) entity="
+                        + " (its sender was deleted, and another entity has the key; compensate with an emitted"
+                        + " command) entity="
                         + key);
     }
 
