@@ -110,9 +110,9 @@ public interface PendingWork {
     enum TimerState {
         /** Its due time. */
         SCHEDULED,
-        /** Room in the effect backlog. */
+        /** Room in the effect backlog, memory, or an index that is being built. */
         PARKED,
-        /** An operator, because a leader could not read its command. */
+        /** An operator, because a leader could not read or apply its command. */
         SET_ASIDE
     }
 
@@ -125,7 +125,8 @@ public interface PendingWork {
      * @param type the stored name of its command
      * @param dueIn the time until it is due; negative if it is overdue
      * @param state what it waits for
-     * @param waitsFor the key of the effect for which it is parked, or a hash of it; otherwise null
+     * @param waitsFor the key of the effect for which it is parked, a hash of it, or another cause such as
+     *     {@code //awaiting/memory}; otherwise null
      * @param error why this node cannot read its command, or else why it was set aside; otherwise null
      * @since 0.3.0
      */

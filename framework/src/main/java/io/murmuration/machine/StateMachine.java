@@ -601,7 +601,8 @@ public final class StateMachine<S> {
         /**
          * Makes an exception in a fold reject that command, instead of stopping every replica. The leader folds each
          * command once before it logs it. If that throws, it logs a rejection in its place, which no replica and no
-         * later release ever folds. The caller gets {@link io.murmuration.NotAppliedException.FoldThrew}.
+         * later release ever folds. The caller gets {@link io.murmuration.NotAppliedException.FoldThrew}. From feature
+         * level 7, a timer or an effect's result is set aside for an operator to retry.
          *
          * <p>Use it with an immutable state. An {@code OutOfMemoryError} or an undecodable command still stops the
          * replica.

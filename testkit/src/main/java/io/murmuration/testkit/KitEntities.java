@@ -3,6 +3,7 @@ package io.murmuration.testkit;
 import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.Fold;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;

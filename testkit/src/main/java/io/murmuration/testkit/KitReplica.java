@@ -31,13 +31,16 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,11 @@ final class KitReplica<S> {
     private static final MachineSettings SETTINGS = MachineSettings.DEFAULT.withSessions(
             new Sessions.Bounds(1, Sessions.BYTES_MAX, Duration.ofMillis(Long.MAX_VALUE)));
     private static final DeliveryLimits NO_DELIVERIES = new DeliveryLimits(1, 1, 1, 1);
+
+    private static final int WARNINGS_MAX = 1_000;
+
+    /** Every step replays the earlier ones, so each warning is printed once in a JVM. */
+    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private Blueprint<S> blueprint;
     private final DryRunPort port = new DryRunPort();
@@ -168,13 +176,19 @@ final class KitReplica<S> {
             decision = null;
             tasks = new LeaderTasks(machine, NO_DELIVERIES.withSent(sent), port);
         }
+        if (decision instanceof Payload.Held held
+                && held.hold() instanceof ManagedState.SetAside aside
+                && !(port.cause instanceof SentTooLarge || port.cause instanceof EntityRefused)) {
+            // No operator retries it, so the kit does not list it as pending.
+            decision = new Payload.Aborted(payload, new Reply.Aborted(Reply.Aborted.Cause.FOLD_THREW, aside.why()));
+        }
         if (decision != null) {
             entry = new Entry(entry.id(), entry.timeMillis(), decision);
         }
         Reply.Aborted aborted = decision instanceof Payload.Aborted refused ? refused.reply() : null;
-        if (decision instanceof Payload.Held) {
-            aborted = thrown.get(index) instanceof SentTooLarge large
-                    ? new Reply.Aborted(Reply.Aborted.Cause.FOLD_THREW, String.valueOf(large.getMessage()))
+        if (decision instanceof Payload.Held held) {
+            aborted = held.hold() instanceof ManagedState.SetAside aside
+                    ? new Reply.Aborted(Reply.Aborted.Cause.FOLD_THREW, aside.why())
                     : new Reply.Aborted(Reply.Aborted.Cause.BACKLOG_FULL, "");
         }
         folded = null;
@@ -269,6 +283,13 @@ final class KitReplica<S> {
         @Override
         public void dryRunEnded(DryRun.Result ended) {
             result = ended;
+        }
+
+        @Override
+        public void warn(String sentence) {
+            if (WARNED.size() < WARNINGS_MAX && WARNED.add(sentence.split(" \\(", 2)[0])) {
+                System.err.println("WARNING from the test kit: " + sentence);
+            }
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CombinedKeys;
+import io.murmuration.machine.internal.Maintenance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -176,7 +177,21 @@ final class KitRun<S> {
                         FIRINGS_MAX, timer);
             }
             fire(timer, new Payload.Tick());
+            if (timer.command() == Maintenance.INDEX
+                    && timers(null).stream().noneMatch(each -> each.key().equals(timer.key()))) {
+                resumeAfterIndexBuild();
+            }
             timers = timers(null);
+        }
+    }
+
+    private void resumeAfterIndexBuild() {
+        for (ManagedState.Timer timer : replica.managed().timers()) {
+            if (timer.hold() instanceof ManagedState.Parked parked
+                    && ManagedState.Parked.causeOf(parked.queue()) != null
+                    && timers(parked).indexOf(timer) == 0) {
+                fire(pending(timer), new Payload.Resume(parked.queue()));
+            }
         }
     }
 

@@ -2,7 +2,6 @@ package io.murmuration.testkit;
 
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.leader.SentCommands;
-import io.murmuration.core.apply.leader.SentTooLarge;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -244,13 +243,13 @@ public final class StateMachineTestKit<S> {
         return new StateMachineTestKit<>(machine, codec, all, then, timers().isEmpty() ? end() : checked(all));
     }
 
-    /** A timer has no caller, so nothing else would tell the test that it was dropped. */
+    /** A timer has no caller, so nothing else would tell the test that it has failed. */
     private StateMachineTestKit<S> withoutExceptionSince(StateMachineTestKit<S> before) {
         for (KitOutcome outcome : outcomesSince(before)) {
             if (outcome.kind() == KitOutcome.Kind.FOLD_THREW) {
                 throw new AssertionError(
                         "The timer with " + outcome.command()
-                                + (outcome.thrown() instanceof SentTooLarge ? " was set aside: " : " was dropped: ")
+                                + " was set aside: "
                                 + outcome.reason()
                                 + " If that is expected, use whenTimePasses(...).thenFoldThrew(...).",
                         outcome.thrown());

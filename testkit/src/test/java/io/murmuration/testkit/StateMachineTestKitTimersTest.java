@@ -126,7 +126,7 @@ class StateMachineTestKitTimersTest {
                 .thenNoTimer("bad")
                 .thenState("a4@2/2v0"::equals);
         assertThatThrownBy(() -> rejecting.passing(ofSeconds(2)))
-                .hasMessageContaining("was dropped")
+                .hasMessageContaining("was set aside")
                 .hasRootCauseMessage("broken");
         assertThatThrownBy(() -> kit.given(new Start("bad", 1, 0)).passing(ofSeconds(1)))
                 .hasMessageContainingAll("The timer \"bad\"", "would stop every replica")

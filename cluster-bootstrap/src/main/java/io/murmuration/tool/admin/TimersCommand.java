@@ -1,6 +1,7 @@
 package io.murmuration.tool.admin;
 
 import io.murmuration.bootstrap.admin.json.GroupDocuments.TimerItem;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,9 @@ public final class TimersCommand extends PendingCommand<TimerItem> {
             detail.add("key " + Printable.quoted(timer.key()));
         }
         if (timer.waitsFor() != null) {
-            detail.add("waits for effect key " + Printable.quoted(timer.waitsFor()));
+            String cause = ManagedState.Parked.causeOf(timer.waitsFor());
+            detail.add("waits for "
+                    + (cause == null ? "effect key " + Printable.quoted(timer.waitsFor()) : Printable.of(cause)));
         }
         if (timer.error() != null) {
             detail.add("unreadable: " + timer.error());

@@ -23,7 +23,9 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /** Passes messages to a Machine's {@link LeaderTasks}, and performs what they ask for. Not thread-safe. */
 final class LeaderTasksDriver implements LeaderPort {
     private static final long REPORT_EVERY_NANOS = 1_000_000_000;
+    private static final long WARN_EVERY_NANOS = 60_000_000_000L;
+    private static final int HEADLINES_MAX = 32;
 
     private final ReplicaId replica;
     private final Machine<?> core;
@@ -42,6 +46,9 @@ final class LeaderTasksDriver implements LeaderPort {
     private final WakeTimer timer;
     private long reportAt = Deadline.NEVER;
     private long unreported;
+
+    /** When each recent headline may be logged again. */
+    private final Map<String, Long> warnAt = new HashMap<>();
 
     LeaderTasksDriver(
             ReplicaId replica,
@@ -193,6 +200,18 @@ final class LeaderTasksDriver implements LeaderPort {
     @Override
     public void tellMembers(MachineRpc message) {
         replica.sendToMachines(host, core.members(), message);
+    }
+
+    @Override
+    public void warn(String sentence) {
+        long now = host.nanos();
+        int details = sentence.indexOf(" (");
+        String headline = details < 0 ? sentence : sentence.substring(0, details);
+        warnAt.values().removeIf(at -> Deadline.due(at, now));
+        if (warnAt.size() < HEADLINES_MAX
+                && warnAt.putIfAbsent(headline, Deadline.after(now, WARN_EVERY_NANOS)) == null) {
+            host.log().warn("[{} machine] {}", replica.label(), Printable.of(sentence));
+        }
     }
 
     @Override

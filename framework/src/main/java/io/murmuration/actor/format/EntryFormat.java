@@ -2,6 +2,7 @@ package io.murmuration.actor.format;
 
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +88,17 @@ final class EntryFormat {
         for (Entry entry : entries) {
             Payload payload = entry.payload() instanceof Payload.Aborted aborted ? aborted.original() : entry.payload();
             if (payload instanceof Payload.Resume || payload instanceof Payload.Held) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether an entry has a kind of {@link FeatureLevel#KEPT_WORK}. */
+    static boolean hasHeldResult(List<Entry> entries) {
+        for (int at = 0; at < entries.size(); at++) {
+            if (entries.get(at).payload() instanceof Payload.Held held
+                    && held.original() instanceof Payload.EffectCompleted) {
                 return true;
             }
         }

@@ -44,7 +44,8 @@ final class LogFormats {
                         .withNextVersionIf(message -> EntryFormat.hasFeatureLevel(message.entries()))
                         .withNextVersionIf(message -> message.nonce() != Epoch.NO_NONCE)
                         .withNextVersionIf(message -> EntryFormat.hasManagedKind(message.entries()))
-                        .withNextVersionIf(message -> EntryFormat.hasHeldTimer(message.entries())),
+                        .withNextVersionIf(message -> EntryFormat.hasHeldTimer(message.entries()))
+                        .withNextVersionIf(message -> EntryFormat.hasHeldResult(message.entries())),
                 Format.first("am", Matched.class, LogFormats::write, LogFormats::matched),
                 Format.first("ax", Mismatched.class, LogFormats::write, LogFormats::mismatched),
                 Format.first("ao", Outdated.class, LogFormats::write, LogFormats::outdated),

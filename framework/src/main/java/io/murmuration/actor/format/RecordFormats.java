@@ -40,7 +40,8 @@ final class RecordFormats {
                                 in -> new EntriesAppended(EntryFormat.entries(in)))
                         .withNextVersionIf(appended -> EntryFormat.hasFeatureLevel(appended.entries()))
                         .withNextVersionIf(appended -> EntryFormat.hasManagedKind(appended.entries()))
-                        .withNextVersionIf(appended -> EntryFormat.hasHeldTimer(appended.entries())),
+                        .withNextVersionIf(appended -> EntryFormat.hasHeldTimer(appended.entries()))
+                        .withNextVersionIf(appended -> EntryFormat.hasHeldResult(appended.entries())),
                 new Format<>(
                                 "d",
                                 3,

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Explains why timers do not fire, effects are not delivered or idempotency keys are not kept, in a group that has a
@@ -46,6 +47,12 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                     Printable.of(first.command().manifest(), TEXT_CHARS_MAX),
                     Printable.of(aside.why().replaceFirst("\\.$", ""), TEXT_CHARS_MAX),
                     Remedy.command("timers retry --all"));
+            if (blocked.dropped() > 0) {
+                sentence += String.format(
+                        Locale.ROOT,
+                        " This replica has also seen %,d dropped, which happens while too many are set aside.",
+                        blocked.dropped());
+            }
             findings.add(new Finding(Kind.TIMERS_SET_ASIDE, null, sentence));
         }
         return findings;
@@ -78,6 +85,8 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         // Only the leader's clock decides when a timer is due.
         if (leading != null && hasSettled() && isLong(view.overdueMillis())) {
             findings.add(new Finding(Kind.TIMERS_OVERDUE, null, overdue()));
+        } else if (!view.blocked().awaited().isEmpty()) {
+            findings.add(new Finding(Kind.TIMERS_OVERDUE, null, awaiting()));
         }
         return findings;
     }
@@ -194,6 +203,14 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
 
     private String askLeader() {
         return "Run explain on the leader, " + leader + ", which delivers them.";
+    }
+
+    private String awaiting() {
+        String causes = view.blocked().awaited().stream()
+                .map(ManagedState.Parked::causeOf)
+                .collect(Collectors.joining(", and "));
+        return "Timers wait for " + Printable.of(causes, TEXT_CHARS_MAX) + ". They fire by themselves when that is"
+                + " available. The log of the leader, " + leader + ", has the details.";
     }
 
     private String overdue() {

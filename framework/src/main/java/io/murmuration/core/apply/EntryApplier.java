@@ -1,6 +1,7 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.OutcomeChain.Kind;
+import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
@@ -47,8 +48,7 @@ public final class EntryApplier {
      * @param answers collects the replies, or null if another node sends them
      */
     public void apply(PreparedEntry next, @Nullable Change change, @Nullable ReplyBatcher answers) {
-        Reply.Aborted aborted = next.aborted();
-        counts.exceptions += aborted != null && aborted.cause() == Cause.FOLD_THREW ? 1 : 0;
+        counts.add(next, change != null);
         if (change != null) {
             applyChange(next, change);
         }
@@ -56,7 +56,6 @@ public final class EntryApplier {
         if (payload instanceof Payload.Proposed proposed) {
             answer(next, proposed, change, answers);
         } else if (payload instanceof Payload.Tick || payload instanceof Payload.Resume) {
-            countFiring(next, change);
             if (change == null) {
                 skipTimer(next);
             }
@@ -170,24 +169,20 @@ public final class EntryApplier {
         chain.add(next, timer == null && hold == null ? Kind.NO_OP : Kind.ABORTED, 0);
     }
 
-    private void countFiring(PreparedEntry next, @Nullable Change change) {
-        counts.fired += change == null ? 0 : 1;
-        if (next.payload() instanceof Payload.Tick) {
-            counts.ticks++;
-        } else {
-            counts.resumes++;
-            counts.unusedResumes += next.timer() == null
-                            || Objects.equals(next.hold(), next.timer().hold())
-                    ? 1
-                    : 0;
-        }
-    }
-
-    /** The effect is gone or has no result, or the leader has refused that. */
+    /**
+     * The effect is gone or has no result, or the leader has refused that. A result that is set aside becomes a timer,
+     * so its retry needs no handler.
+     */
     private void completeWithoutFold(PreparedEntry next, Payload.EffectCompleted completed) {
         ManagedState.Effect effect = next.effect();
         if (effect != null) {
             state.managed().remove(completed.key(), effect);
+            if (next.hold() != null) {
+                Timers timers = state.managed().timers;
+                String key = "//result/" + completed.key() + "/" + effect.id();
+                timers.schedule(key, next.time().elapsedMillis(), Objects.requireNonNull(completed.result()));
+                timers.hold(Objects.requireNonNull(timers.get(key)), next.hold());
+            }
         }
         chain.add(next, effect == null ? Kind.NO_OP : Kind.EFFECT_COMPLETED, 0);
     }

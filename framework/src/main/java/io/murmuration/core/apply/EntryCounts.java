@@ -1,14 +1,37 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import java.util.Objects;
 
 /** Counts what one instance of a state has applied, including replayed entries. Not replicated, and not thread-safe. */
 public final class EntryCounts {
-    long ticks;
-    long resumes;
-    long unusedResumes;
-    long fired;
-    long exceptions;
+    private long ticks;
+    private long resumes;
+    private long unusedResumes;
+    private long fired;
+    private long exceptions;
+    private long dropped;
+
+    void add(PreparedEntry next, boolean folded) {
+        Payload payload = next.payload();
+        Reply.Aborted aborted = next.aborted();
+        if (aborted != null && aborted.cause() == Reply.Aborted.Cause.FOLD_THREW) {
+            exceptions++;
+            dropped += payload instanceof Payload.Proposed ? 0 : 1;
+        } else if (next.hold() instanceof ManagedState.SetAside) {
+            exceptions++;
+        }
+        ManagedState.Timer timer = next.timer();
+        fired += timer != null && folded ? 1 : 0;
+        if (payload instanceof Payload.Tick) {
+            ticks++;
+        } else if (payload instanceof Payload.Resume) {
+            resumes++;
+            unusedResumes += timer == null || Objects.equals(next.hold(), timer.hold()) ? 1 : 0;
+        }
+    }
 
     public long ticks() {
         return ticks;
@@ -32,5 +55,10 @@ public final class EntryCounts {
     /** The commands whose fold has failed on the leader. */
     public long exceptions() {
         return exceptions;
+    }
+
+    /** The timers and results among them that are lost. */
+    public long dropped() {
+        return dropped;
     }
 }

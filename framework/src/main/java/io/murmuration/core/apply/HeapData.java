@@ -63,6 +63,11 @@ public final class HeapData {
         return ITEM_OVERHEAD + COPIES * ((long) key.length() + (value == null ? 0 : value.size()));
     }
 
+    /** Several such items, given their total size. */
+    public static long ofItems(long count, long bytes) {
+        return ITEM_OVERHEAD * count + COPIES * bytes;
+    }
+
     /** Whether a shortage of memory drops the machine's oldest keys, instead of refusing new ones. */
     public static boolean keysYield(MachineOptions options) {
         return !options.refusesKeys() && !options.limitsKeyBytes();

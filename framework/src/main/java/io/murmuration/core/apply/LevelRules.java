@@ -66,6 +66,11 @@ public record LevelRules(int level, boolean standalone) {
         return foldsAt(FeatureLevel.CHECKED_REPLAY);
     }
 
+    /** Whether work without a caller survives a fold that throws, and resumes by itself after a temporary cause. */
+    public boolean keepsWork() {
+        return level >= FeatureLevel.KEPT_WORK;
+    }
+
     FoldRules ofFolds() {
         return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.KEPT_WORK));
     }

@@ -68,13 +68,23 @@ public record ManagedState(
     public sealed interface Hold {}
 
     /**
-     * The timer would emit an effect for which the backlog has no room.
+     * The timer would emit an effect for which the backlog has no room, or has met another temporary cause.
      *
-     * @param queue the {@linkplain #nameOf name} of the effect's key
+     * @param queue the {@linkplain #nameOf name} of the effect's key, or that of the cause
      */
-    public record Parked(String queue) implements Hold {}
+    public record Parked(String queue) implements Hold {
+        /**
+         * Begins the queue of another cause, and is stored. An effect key with this prefix only resumes more slowly.
+         */
+        public static final String AWAITING = "//awaiting/";
 
-    /** The leader could not read the timer's command. It waits for an operator. */
+        /** What the timers of a queue wait for, such as "memory", or null for the queue of an effect key. */
+        public static @Nullable String causeOf(String queue) {
+            return queue.startsWith(AWAITING) ? queue.substring(AWAITING.length()) : null;
+        }
+    }
+
+    /** The leader could not read or apply the timer's command. It waits for an operator. */
     public record SetAside(String why) implements Hold {}
 
     /**

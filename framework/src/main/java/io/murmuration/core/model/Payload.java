@@ -63,14 +63,18 @@ public sealed interface Payload {
 
     /**
      * The leader's decision, after a dry run, that a timer does not fire yet. It keeps its command and its due time.
+     * From {@link FeatureLevel#KEPT_WORK}, it may also complete an effect, and set the result aside as a timer.
      *
-     * @param original the {@link Tick} or {@link Resume} that would have fired it
+     * @param original the {@link Tick} or {@link Resume} that would have fired it, or an {@link EffectCompleted}
      */
     record Held(Payload original, ManagedState.Hold hold) implements Payload {
-        /** Rejects payloads that fire no timer. */
+        /** Rejects payloads that cannot be held. */
         public Held {
-            if (!(original instanceof Tick || original instanceof Resume)) {
-                throw new IllegalArgumentException("Only a timer can be held, not " + original + ".");
+            boolean result = original instanceof EffectCompleted completed
+                    && completed.result() != null
+                    && hold instanceof ManagedState.SetAside;
+            if (!(original instanceof Tick || original instanceof Resume || result)) {
+                throw new IllegalArgumentException("Only a timer or a result can be held, not " + original + ".");
             }
         }
 

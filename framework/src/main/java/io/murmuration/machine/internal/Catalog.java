@@ -127,17 +127,20 @@ record Catalog(int version, long rows, List<Stored> indices) {
             return index;
         }
         if (stored != null && stored.phase() == Phase.BUILDING) {
-            throw Refusals.of(catalog.progressOf(stored, relation, cells).sentence() + " " + Refusals.INDEX_NOT_READY);
+            throw IndexNotReady.refusal(
+                    id, catalog.progressOf(stored, relation, cells).sentence());
         }
         if (stored != null || index.removed <= catalog.version()) {
             throw Refusals.of("The index " + id + " has been removed. Use another.");
         }
-        throw Refusals.of("The index " + id + " is not built. "
-                + (index.added > Math.max(0, catalog.version())
-                        ? "That begins when the group activates machine version " + index.added
-                                + " at feature level 6. If that"
-                                + " version was active before, add the index in a higher one. "
-                                + Refusals.INDEX_NOT_READY
-                        : "Its rows are older than it, so declare it with addedIn and a new machine version."));
+        if (index.added > Math.max(0, catalog.version())) {
+            throw IndexNotReady.refusal(
+                    id,
+                    "The index " + id + " is not built. That begins when the group activates machine version "
+                            + index.added + " at feature level 6. If that version was active before, add the index in"
+                            + " a higher one.");
+        }
+        throw Refusals.of("The index " + id + " is not built. Its rows are older than it, so declare it with addedIn"
+                + " and a new machine version.");
     }
 }

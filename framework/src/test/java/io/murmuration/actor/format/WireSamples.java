@@ -69,6 +69,12 @@ public final class WireSamples {
 
     private WireSamples() {}
 
+    private static List<Entry> heldResult() {
+        Payload completed = new Payload.EffectCompleted("ß", new UUID(1, 2), ADD);
+        return List.of(
+                new Entry(new EntryId(LARGE, 3), 5, new Payload.Held(completed, new ManagedState.SetAside("threw"))));
+    }
+
     /** One of each payload. */
     static List<Entry> entries() {
         List<Entry> all = new ArrayList<>(managedEntries());
@@ -167,6 +173,7 @@ public final class WireSamples {
         bodies.put("AppendEntries of every payload", new LogRpc.AppendEntries(3, 9, last, baseEntries(), 15));
         bodies.put("AppendEntries of level 3", new LogRpc.AppendEntries(3, 9, last, managedEntries(), 15));
         bodies.put("AppendEntries of level 5", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
+        bodies.put("AppendEntries of level 7", new LogRpc.AppendEntries(3, 9, last, heldResult(), 15));
         bodies.put("Outcomes of level 3", new ClientRpc.Outcomes(GATEWAY_ID, 7, extendedOutcomes()));
         bodies.put("AppendEntries of one message", new LogRpc.AppendEntries(3, 9, last, together(), 15));
         bodies.put("AppendEntries as a probe", new LogRpc.AppendEntries(3, 1, EntryId.NONE, List.of(), 0));
@@ -341,6 +348,7 @@ public final class WireSamples {
         records.put("EntriesAppended of every payload", new StoreRecord.EntriesAppended(baseEntries()));
         records.put("EntriesAppended of level 3", new StoreRecord.EntriesAppended(managedEntries()));
         records.put("EntriesAppended of level 5", new StoreRecord.EntriesAppended(entries()));
+        records.put("EntriesAppended of level 7", new StoreRecord.EntriesAppended(heldResult()));
         records.put(
                 "PrefixDropped",
                 new StoreRecord.PrefixDropped(

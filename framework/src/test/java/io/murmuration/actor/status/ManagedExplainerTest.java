@@ -7,8 +7,10 @@ import io.murmuration.Finding;
 import io.murmuration.Finding.Kind;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.core.apply.leader.ManagedView;
+import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.log.LogView;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.PeerNotices;
@@ -88,6 +90,17 @@ final class ManagedExplainerTest {
         copyingMillis = Situation.T.toMillis() - 1;
 
         assertThat(explained().findings()).isEmpty();
+    }
+
+    @Test
+    void namesWhatTimersAwaitAndCountsTheDroppedOnes() {
+        blocked = new ManagedView.Blocked(3, 0, null, UnreadableValues.Counts.NONE, List.of("//awaiting/memory"), 0);
+        assertThat(only(Kind.TIMERS_OVERDUE)).contains("Timers wait for memory. They fire by themselves");
+
+        var first = new ManagedState.Timer(
+                "t", 0, 0, new Encoded(1, "Credit", new byte[0]), new ManagedState.SetAside("a bug"));
+        blocked = new ManagedView.Blocked(0, 9, first, UnreadableValues.Counts.NONE, List.of(), 1_200);
+        assertThat(only(Kind.TIMERS_SET_ASIDE)).contains("a bug", "timers retry --all", "1,200 dropped");
     }
 
     @Test

@@ -25,7 +25,7 @@ final class EntityMutants {
                         .patch(driver, "if (slice.ended()) {", "if (true) {")
                         .caughtByUnitTest(test + "aReplicaIsReadyBeforeItsScanAndThenNamesTheEntity"),
                 Mutant.of("unreadable entity not withheld", SOURCE, "one entity takes a follower's state away")
-                        .patch(ROWS, "context.guard().accept(text);", "")
+                        .patch(ROWS, "context.guard().beforeRead().accept(text);", "")
                         .caughtByUnitTest(test + "theLeaderRefusesOnlyWhatAFollowerCannotRead"),
                 Mutant.of("entity withheld for ever", SOURCE, "its commands fail after the rollback")
                         .patch("core/apply/leader/LeaderTasks.java", "withheld.expire(now);", "")

@@ -69,6 +69,7 @@ final class Mutants {
         all.addAll(ManagedMutants.keysAndRejections());
         all.addAll(PendingWorkMutants.overload());
         all.addAll(PendingWorkMutants.redeployment());
+        all.addAll(PendingWorkMutants.failedFolds());
         all.addAll(PendingWorkMutants.handlersAndOperators());
         all.addAll(PlacementMutants.moving());
         all.addAll(PlacementMutants.secondProcess());

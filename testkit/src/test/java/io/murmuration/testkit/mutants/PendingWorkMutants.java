@@ -96,6 +96,25 @@ final class PendingWorkMutants {
                         .caughtBy("SAME_STATE"));
     }
 
+    static List<Mutant> failedFolds() {
+        String kept = "io.murmuration.testkit.replay.KeptWorkTest#";
+        return List.of(
+                Mutant.of("failed work is dropped at level 7", "effects", "a charge is never credited")
+                        .patch("core/apply/leader/Admission.java", "&& !growth.maySetAside(state)", "")
+                        .withJobs("UPGRADE")
+                        .caughtBy("TIMER_ONCE"),
+                Mutant.of("failed work leaves no timer", "effects", "a retry finds nothing")
+                        .patch("core/apply/EntryApplier.java", "if (next.hold() != null) {", "if (next.index() < 0) {")
+                        .withJobs("UPGRADE")
+                        .caughtBy("MANAGED_STATE"),
+                Mutant.of("failed work is unbounded", "effects", "a throwing fold fills the heap")
+                        .patch("core/apply/rows/TimerList.java", "bytes = sum[0];", "bytes = 0;")
+                        .caughtByUnitTest(kept + "pastTheBoundRowsAreDroppedAndReported"),
+                Mutant.of("failed work awaits memory for ever", "timers", "a timer never fires after an election")
+                        .patch("core/apply/leader/CauseProbes.java", ".forEach(this::add)", "")
+                        .caughtByUnitTest(kept + "timersThatAwaitMemoryWriteLittleAndResumeUnderTheNextLeader"));
+    }
+
     static List<Mutant> handlersAndOperators() {
         return List.of(
                 Mutant.of("a handler's error ends no attempt", "effects", "failing effects hold up healthy keys")

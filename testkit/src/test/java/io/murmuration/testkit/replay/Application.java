@@ -6,6 +6,7 @@ import io.murmuration.Group;
 import io.murmuration.codec.GroupDigests;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ValueDigests;
+import io.murmuration.machine.Answer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -24,7 +25,6 @@ import io.murmuration.testkit.replay.Programs.Change;
 import io.murmuration.testkit.replay.Programs.Do;
 import io.murmuration.testkit.replay.Programs.Echo;
 import io.murmuration.testkit.replay.Programs.Event;
-import io.murmuration.testkit.replay.Programs.Item;
 import io.murmuration.testkit.replay.Programs.Mail;
 import io.murmuration.testkit.replay.Programs.Other;
 import io.murmuration.testkit.replay.Programs.Pile;
@@ -75,6 +75,11 @@ final class Application {
     /** How many programs all replicas have run. */
     int folds;
 
+    int refusedAnswers;
+
+    /** An instruction that folds skip, as a release with a fix would. */
+    String removed = "";
+
     private final Set<Trait> traits;
     private final ShardedGroup<?> service;
 
@@ -82,7 +87,7 @@ final class Application {
         return BUILT.computeIfAbsent(traits, Application::new);
     }
 
-    private Application(Set<Trait> traits) {
+    Application(Set<Trait> traits) {
         this.traits = traits;
         ShardSettings size = new ShardSettings(has(Trait.TWO_SHARDS) ? 2 : 1, 3);
         Pile pile = new Pile(new ArrayList<>());
@@ -178,21 +183,27 @@ final class Application {
         return entities(initial)
                 .table(Programs.ITEMS)
                 .index(Programs.BY_RANK)
-                .index(Programs.ITEMS.index("text", Item::text).addedIn(1).removedIn(3))
+                .index(Programs.BY_TEXT)
                 .index(Index.of("value", Box.class, Box::value).addedIn(1))
                 .kind("other", others)
                 .onAnswer(
                         Do.class,
-                        (box, rows, asked, answer, meta) -> Programs.answered(box, rows, asked.program(), answer, meta))
+                        (box, rows, asked, answer, meta) -> answered(box, rows, asked.program(), answer, meta))
                 .onAnswer(
                         Other.class,
-                        (box, rows, asked, answer, meta) ->
-                                Programs.answered(box, rows, asked.program(), answer, meta));
+                        (box, rows, asked, answer, meta) -> answered(box, rows, asked.program(), answer, meta));
     }
 
     private <S extends Value<S>> Applied<S, String> run(S state, Rows rows, Do command, Meta meta) {
         folds++;
-        return Programs.run(state, rows, command.key(), command.program(), meta);
+        return Programs.run(state, rows, command.key(), command.program().replace(removed, ""), meta);
+    }
+
+    private Applied<Box, Void> answered(Box box, Rows rows, String program, Answer<String> answer, Meta meta) {
+        refusedAnswers += answer.refused() ? 1 : 0;
+        // Only the receiver of the request stalls the backlog.
+        return Programs.answered(
+                box, rows, program.replace(removed, "").replaceFirst("^stall \\d+, ", ""), answer, meta);
     }
 
     private Command<?> migration(int from, int to) {

@@ -165,6 +165,10 @@ final class DrivenReplica implements ReplicaHost {
         tell(new MachineMessage.Restore(store.read(other)));
     }
 
+    Object state() {
+        return core.state();
+    }
+
     ManagedState pending() {
         return core.managed();
     }

@@ -26,6 +26,7 @@ import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.replay.Programs.Do;
 import io.murmuration.testkit.replay.Programs.Mail;
 import java.time.Duration;
@@ -40,13 +41,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Plays the log, the clock and the callers of a leader. The leader itself decides which ticks, completions and refusals
  * are logged. Effects whose key begins with {@code stuck} are not delivered until {@link #release}.
  */
 final class LeaderScript {
-    private static final int ENTRIES_MAX = 1_000;
+    private static final int ENTRIES_MAX = 2_000;
     private static final long MILLI = 1_000_000;
 
     final Application application;
@@ -59,6 +61,8 @@ final class LeaderScript {
 
     long session;
     long sequence;
+    int handlerCalls;
+    Reply lastReply;
 
     private final boolean recordsState;
     private final Map<Long, CompletableFuture<Object>> sent = new HashMap<>();
@@ -118,6 +122,18 @@ final class LeaderScript {
         submit(proposed(encoded(command)));
     }
 
+    /** The number in an entity. */
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    long valueOf(String key) {
+        return ((Programs.Box) EntityState.in(replica.state()).findOrInitial(key)).value();
+    }
+
+    List<String> warnings() {
+        return replica.logged.stream()
+                .map(event -> MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()))
+                .toList();
+    }
+
     /** Runs the programs for one key, each after the previous one has had all its immediate consequences. */
     void run(String key, String... programs) {
         Stream.of(programs).forEach(program -> ask(new Do(key, program)));
@@ -131,7 +147,10 @@ final class LeaderScript {
     }
 
     void runOnce(String program, String... spellings) {
-        Do command = new Do("a", program);
+        runOnce(new Do("a", program), spellings);
+    }
+
+    void runOnce(Do command, String... spellings) {
         Encoded encoded = encoded(command);
         submit(proposed(new KeyedCommand(List.of(spellings), application.codec.fingerprint(command, encoded), encoded)
                 .wrapped()));
@@ -277,6 +296,7 @@ final class LeaderScript {
     }
 
     private CompletionStage<?> deliver(Mail mail, Delivery delivery) {
+        handlerCalls++;
         Do result = mail.program().isEmpty() ? null : new Do(mail.key(), mail.program());
         return delivery.key().startsWith("stuck")
                 ? released.thenApply(any -> result)
@@ -296,6 +316,7 @@ final class LeaderScript {
             return;
         }
         for (ClientRpc.Outcome outcome : ((ClientRpc.Outcomes) message).outcomes()) {
+            lastReply = outcome.reply();
             CompletableFuture<Object> sender = sent.remove(outcome.sequence());
             if (sender != null && outcome.reply() instanceof Reply.Replied replied) {
                 sender.complete(application.codec.decode(replied.value()));

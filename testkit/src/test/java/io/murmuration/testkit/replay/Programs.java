@@ -25,6 +25,8 @@ import java.util.stream.IntStream;
 final class Programs {
     static final Table<Item> ITEMS = Table.of("items", Item.class);
     static final Index<Item, Integer> BY_RANK = ITEMS.index("rank", Item::rank);
+    static final Index<Item, String> BY_TEXT =
+            ITEMS.index("text", Item::text).addedIn(1).removedIn(3);
 
     sealed interface Change {
         String key();
@@ -127,6 +129,9 @@ final class Programs {
             case "timer" -> result.schedule(name, Duration.ofMillis(number), next);
             case "cancel" -> result.cancel(name);
             case "emit" -> result.withActions(Collections.nCopies(number, new Action.Emit(name, mail)));
+            case "stall" ->
+                result.withActions(Collections.nCopies(
+                        Integer.parseInt(name), new Action.Emit("stuck", new Mail(next.key(), ""))));
             case "emit-for" -> result.emit("mail", new Mail(name, next.program()));
             case "send" -> result.emit("sent", new Do(name, text(next.program())));
             case "request" -> result.request("asked", new Do(name, text(next.program())));
@@ -143,6 +148,7 @@ final class Programs {
             case "put" -> rows.put(ITEMS, name, new Item(number, ""));
             case "fill" -> IntStream.range(0, number).forEach(at -> rows.put(ITEMS, "r" + at, new Item(at, name)));
             case "remove" -> rows.delete(ITEMS, name);
+            case "texts" -> rows.page(BY_TEXT.all());
             case "top" -> {
                 return rows.page(BY_RANK.all().descending().limitedTo(2))
                         .values()

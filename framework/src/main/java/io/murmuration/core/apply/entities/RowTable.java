@@ -46,12 +46,19 @@ public final class RowTable implements Cells, StoredRows {
 
     private static final byte[] FIRST_KEY = {};
 
+    /**
+     * What a table tells the leader during dry runs.
+     *
+     * @param beforeRead receives the name of each entity and row that is used, and may refuse it
+     */
+    public record Guard(Consumer<String> beforeRead, Consumer<String> warnings) {}
+
     /** What all versions of a table share. */
     private record Context(
             Codec codec,
             boolean copiesInitial,
             @Nullable Backing backing,
-            @Nullable Consumer<String> guard,
+            @Nullable Guard guard,
             FoldRules rules) {
         Context(Codec codec, boolean copiesInitial, @Nullable Backing backing) {
             this(codec, copiesInitial, backing, null, FoldRules.LATEST);
@@ -209,10 +216,8 @@ public final class RowTable implements Cells, StoredRows {
         return new RowTable(disk, tree, size, rowBytes, new Footprint(bytes, bytes, 0), index);
     }
 
-    /**
-     * An equal table for dry runs. It passes each key to the guard before its entity is used, and so do its successors.
-     */
-    public RowTable guardedBy(Consumer<String> guard) {
+    /** An equal table for dry runs. Its successors have the guard too. */
+    public RowTable guardedBy(Guard guard) {
         Context guarded = new Context(context.codec(), context.copiesInitial(), context.backing(), guard, rules());
         return new RowTable(guarded, tree, size, rowBytes, footprint, index);
     }
@@ -279,7 +284,7 @@ public final class RowTable implements Cells, StoredRows {
     @Override
     public Slot slot(String text) {
         if (context.guard() != null) {
-            context.guard().accept(text);
+            context.guard().beforeRead().accept(text);
         }
         byte[] key = text.getBytes(UTF_8);
         KeyTree.Node<byte[]> change = tree.find(key);
@@ -342,7 +347,7 @@ public final class RowTable implements Cells, StoredRows {
             }
             String name = CellKeys.describe(key);
             if (context.guard() != null) {
-                context.guard().accept(name);
+                context.guard().beforeRead().accept(name);
             }
             used(stored);
             return decode(name, stored);
@@ -391,6 +396,13 @@ public final class RowTable implements Cells, StoredRows {
     @Override
     public boolean isDryRun() {
         return context.guard() != null;
+    }
+
+    @Override
+    public void warn(String sentence) {
+        if (context.guard() != null) {
+            context.guard().warnings().accept(sentence);
+        }
     }
 
     @Override

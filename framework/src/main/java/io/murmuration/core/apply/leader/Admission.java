@@ -10,9 +10,12 @@ import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.IndexNotReady;
+import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityRefused;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +61,7 @@ final class Admission {
     @Nullable
     Refusal check(PreparedEntry next, Change change) {
         boolean proposed = next.payload() instanceof Payload.Proposed;
-        Refusal refusal = proposed ? growth.checkCommand(state, next.keyed(), change) : null;
+        Refusal refusal = proposed ? growth.checkCommand(state, next.keyed(), change) : checkResult(change);
         // A timer that cannot be set aside would be lost.
         if (refusal == null && (next.timer() == null || state.rules().holdsTimers())) {
             refusal = checkSent(change);
@@ -70,6 +73,15 @@ final class Admission {
             refusal = growth.checkRows(state, change);
         }
         return refusal == null ? checkFormats(next, change) : refusal;
+    }
+
+    /** No caller would learn that the framework has rejected the command. */
+    private @Nullable Refusal checkResult(Change change) {
+        if (!state.rules().keepsWork() || !InvalidKeys.isRefusal(change.fold().result())) {
+            return null;
+        }
+        String why = Objects.requireNonNull(change.fold().result().reason());
+        return new Refusal(FailureCause.INVALID_KEY, why, change.command().manifest(), Refusals.of(why), "");
     }
 
     private @Nullable Refusal checkSent(Change change) {
@@ -110,11 +122,19 @@ final class Admission {
         }
         String why = ReplyLimits.truncated(
                 "The fold for " + failure.command() + " threw " + FoldFailed.describe(thrown) + ".");
+        if (thrown.getCause() instanceof IndexNotReady building && state.rules().keepsWork()) {
+            return new Refusal(FailureCause.INDEX_NOT_READY, why, failure).awaiting("the index " + building.index());
+        }
+        if (Refusals.isOfInput(thrown)) {
+            return new Refusal(FailureCause.INVALID_ROWS, why, failure);
+        }
         return new Refusal(
                 thrown instanceof EntityRefused ? FailureCause.BAD_VALUE : FailureCause.FOLD_THREW, why, failure);
     }
 
     RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {
-        return refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
+        RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
+        boolean bounded = outcome == RefusalOutcome.SET_ASIDE && refusal.cause().isBounded();
+        return bounded && !growth.maySetAside(state) ? RefusalOutcome.DROPPED : outcome;
     }
 }

@@ -340,12 +340,12 @@ final class Deliveries {
     }
 
     /** The dry run has refused the result of a successful attempt, so its completion is not logged. */
-    void resultRefused(Payload.EffectCompleted completed, String why, long now) {
+    void resultRefused(Payload.EffectCompleted completed, Refusal refusal, long now) {
         Head head = heads.get(completed.key());
         if (head != null && head.succeeded && head.id.equals(completed.id())) {
             head.succeeded = false;
             head.performed = true;
-            retryLater(head, why, null, now);
+            retryLater(head, refusal.why(), refusal.thrown(), now);
         }
     }
 

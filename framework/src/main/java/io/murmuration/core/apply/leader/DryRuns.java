@@ -34,7 +34,7 @@ final class DryRuns {
     private final SentCommands sent;
     private final WithheldEntities withheld;
     private final LeaderPort port;
-    private final BiConsumer<Payload.EffectCompleted, String> resultRefused;
+    private final BiConsumer<Payload.EffectCompleted, Refusal> resultRefused;
     private DataRoom room = DataRoom.UNLIMITED;
     private @Nullable DryRun request;
     private @Nullable SpeculativeState copy;
@@ -53,7 +53,7 @@ final class DryRuns {
             SentCommands sent,
             WithheldEntities withheld,
             LeaderPort port,
-            BiConsumer<Payload.EffectCompleted, String> resultRefused) {
+            BiConsumer<Payload.EffectCompleted, Refusal> resultRefused) {
         this.resultRefused = resultRefused;
         this.blueprint = blueprint;
         this.committed = committed;
@@ -103,7 +103,7 @@ final class DryRuns {
         if (request != null && state != null) {
             RowTable table = state.table();
             if (table != null) {
-                state.replaceTable(table.guardedBy(withheld::requireReadable));
+                state.replaceTable(table.guardedBy(new RowTable.Guard(withheld::requireReadable, port::warn)));
             }
             copy = new SpeculativeState(state, result.mutable, committed, sent, room);
         }
@@ -222,10 +222,10 @@ final class DryRuns {
     private void report(SpeculativeState.Decision decision) {
         Refusal refusal = decision.refusal();
         PreparedEntry entry = decision.entry();
-        RefusalLog.report(decision, port);
+        RefusalLog.report(decision, latest().rules(), port);
         if (decision.outcome() == RefusalOutcome.RETRIED
                 && entry.payload() instanceof Payload.EffectCompleted completed) {
-            resultRefused.accept(completed, refusal.why());
+            resultRefused.accept(completed, refusal);
         }
     }
 }

@@ -6,6 +6,7 @@ import static io.murmuration.core.apply.leader.RefusalOutcome.FAILED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.OVERLOADED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.PARKED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.POSTPONED;
+import static io.murmuration.core.apply.leader.RefusalOutcome.REFUSED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.RETRIED;
 import static io.murmuration.core.apply.leader.RefusalOutcome.SET_ASIDE;
 import static io.murmuration.core.apply.leader.RefusalOutcome.STOPS;
@@ -18,13 +19,18 @@ public enum FailureCause {
     // The columns are the origins: caller, timer, effect result, sent command, request, answer.
     BACKLOG_FULL(OVERLOADED, PARKED, EXEMPT, RETRIED, RETRIED, RETRIED),
     KEYS_FULL(OVERLOADED, EXEMPT, EXEMPT, EXEMPT, EXEMPT, EXEMPT),
-    NO_MEMORY(OVERLOADED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
+    NO_MEMORY(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
+    INDEX_NOT_READY(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     SENT_TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** This release cannot read a stored command or effect. The delivery of an effect fails before any dry run. */
     UNREADABLE(EXEMPT, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** An entity, a row or an event is too large, or cannot be read or stored. */
     BAD_VALUE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
-    FOLD_THREW(FAILED, DROPPED, DROPPED, RETRIED, RETRIED, RETRIED),
+    /** The fold uses too many rows, or an invalid row key, range or indexed value. */
+    INVALID_ROWS(FAILED, SET_ASIDE, RETRIED, RETRIED, REFUSED, RETRIED),
+    /** The key of its entity, or of one that it sends a command to, is invalid. */
+    INVALID_KEY(REFUSED, SET_ASIDE, SET_ASIDE, RETRIED, REFUSED, RETRIED),
+    FOLD_THREW(FAILED, SET_ASIDE, SET_ASIDE, RETRIED, RETRIED, RETRIED),
     /** The machine does not reject on exceptions. */
     UNHANDLED(STOPS, STOPS, STOPS, STOPS, STOPS, STOPS);
 
@@ -47,7 +53,18 @@ public enum FailureCause {
         if (origin == Origin.TIMER && !rules.holdsTimers()) {
             return outcome == PARKED ? POSTPONED : outcome == SET_ASIDE ? DROPPED : outcome;
         }
-        return outcome;
+        if (rules.keepsWork()) {
+            return outcome;
+        }
+        if (this == FOLD_THREW && outcome == SET_ASIDE) {
+            return DROPPED;
+        }
+        return this == NO_MEMORY && outcome == PARKED ? SET_ASIDE : outcome;
+    }
+
+    /** Whether a program may cause it routinely, so that only a limited amount of work is set aside for it. */
+    boolean isBounded() {
+        return this == FOLD_THREW || this == INVALID_KEY;
     }
 
     /** Whether it ends without a new release or an operator. */

@@ -6,6 +6,7 @@ import io.murmuration.core.apply.DataRoom;
 import io.murmuration.core.apply.HeapData;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.MachineOptions;
@@ -27,6 +28,11 @@ public final class GrowthCheck {
             "The command was not applied, because the leader has no memory for what it adds. ";
 
     private static final long DUPLICATED_BYTES_MIN = 64 << 10;
+
+    private static final long SET_ASIDE_BYTES_MAX = 64 << 20;
+
+    /** In the heap, work that is set aside may take this fraction of the replica's share. */
+    private static final int SET_ASIDE_PARTS = 8;
 
     private final DataRoom room;
     private final boolean keysYield;
@@ -92,14 +98,27 @@ public final class GrowthCheck {
                 .mapToLong(RowTable.Edit::bytes)
                 .sum();
         long growth = HeapData.of(table) - HeapData.of(before.table());
-        String why = written > 0 && growth > 0 && (change.fold().command() == Maintenance.INDEX || room.isOverfull())
+        boolean builds = change.fold().command() == Maintenance.INDEX;
+        String why = written > 0 && growth > 0 && (builds || room.isOverfull())
                 ? room.growTo(HeapData.of(before) + growth)
                 : null;
         if (why != null) {
-            return new Refusal(FailureCause.NO_MEMORY, REFUSAL + why);
+            return new Refusal(FailureCause.NO_MEMORY, REFUSAL + why)
+                    .awaiting(builds ? "memory for an index" : "memory");
         }
         duplicatedBytes += written;
         return null;
+    }
+
+    /** A program may throw on purpose, so what is set aside for that must not crowd out other data. */
+    boolean maySetAside(AppliedState<?> state) {
+        Timers timers = state.managed().timers;
+        long bytesMax = HeapData.holdsItems(state)
+                ? Math.min(SET_ASIDE_BYTES_MAX, room.share() / SET_ASIDE_PARTS)
+                : SET_ASIDE_BYTES_MAX;
+        // The count alone may decide, which saves reading the rows.
+        return HeapData.ofItems(timers.setAsideCount(), 0) <= bytesMax
+                && HeapData.ofItems(timers.setAsideCount(), timers.setAsideBytes()) <= bytesMax;
     }
 
     private static long keyBytes(@Nullable KeyedCommand keyed) {

@@ -47,6 +47,12 @@ public interface LeaderPort {
     void report(String sentence, @Nullable Throwable cause);
 
     /**
+     * Logs a problem that other reports must not hide. Sentences that are equal up to their first parenthesis are
+     * logged once a minute.
+     */
+    default void warn(String sentence) {}
+
+    /**
      * One attempt to deliver an effect.
      *
      * @param id identifies the attempt within this Machine

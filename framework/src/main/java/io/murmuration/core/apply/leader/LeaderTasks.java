@@ -77,7 +77,7 @@ public final class LeaderTasks {
                 limits.sent(),
                 withheld,
                 port,
-                (completed, why) -> deliveries.resultRefused(completed, why, steppedAt));
+                (completed, refusal) -> deliveries.resultRefused(completed, refusal, steppedAt));
         this.observer = new ManagedObserver(state, options, limits);
     }
 
@@ -215,7 +215,7 @@ public final class LeaderTasks {
             unsent.addAll(pressure.step(now));
             logRetention(now);
             unsent.addAll(resumes.step());
-            unsent.addAll(Collections.nCopies(ticks.step(now, millis), TICK));
+            unsent.addAll(Collections.nCopies(ticks.step(now, millis, resumes.needsTime()), TICK));
             deliveries.step(now);
             send(now);
         }
@@ -283,6 +283,7 @@ public final class LeaderTasks {
     public Payload.@Nullable Resume resumable() {
         ManagedTables tables = state.managed();
         return tables.timers.queuesAfter("").stream()
+                .filter(queue -> ManagedState.Parked.causeOf(queue) == null)
                 .filter(queue -> tables.effects.whyFull(queue, options.backlog()) == null)
                 .findFirst()
                 .map(Payload.Resume::new)

@@ -135,7 +135,9 @@ final class ManagedObserver {
                         tables.timers.parkedCount(),
                         tables.timers.setAsideCount(),
                         tables.timers.firstSetAside(),
-                        unreadable.in(state)),
+                        unreadable.in(state),
+                        tables.timers.awaitingQueues(),
+                        state.counts().dropped()),
                 keyLimit(keyMillis, wantedKeyBytes));
     }
 

@@ -1,6 +1,7 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.model.ManagedState;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -93,15 +94,22 @@ public record ManagedView(
     /**
      * Pending work that cannot proceed.
      *
-     * @param parked the timers that wait for room in the backlog
-     * @param setAside the timers that a leader could not read
+     * @param parked the timers that wait for the end of a temporary cause
+     * @param setAside the timers that a leader could not read or apply
      * @param firstSetAside the earliest of those, or null
      * @param unreadable what this release cannot read
+     * @param awaited the queues of timers that are parked for another cause than the backlog
+     * @param dropped the timers and results that are lost because their folds threw
      */
     public record Blocked(
-            int parked, int setAside, ManagedState.@Nullable Timer firstSetAside, UnreadableValues.Counts unreadable) {
+            int parked,
+            int setAside,
+            ManagedState.@Nullable Timer firstSetAside,
+            UnreadableValues.Counts unreadable,
+            List<String> awaited,
+            long dropped) {
         /** Nothing is blocked. */
-        public static final Blocked NONE = new Blocked(0, 0, null, UnreadableValues.Counts.NONE);
+        public static final Blocked NONE = new Blocked(0, 0, null, UnreadableValues.Counts.NONE, List.of(), 0);
     }
 
     /**

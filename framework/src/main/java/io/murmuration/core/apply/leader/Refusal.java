@@ -29,6 +29,11 @@ record Refusal(
         this(cause, why, failure.command(), failure.getCause(), "");
     }
 
+    /** Names a temporary cause. Only the first timer of a cause is tried again, so it must end for all at once. */
+    Refusal awaiting(String what) {
+        return new Refusal(cause, why, command, thrown, ManagedState.Parked.AWAITING + what);
+    }
+
     /** Returns what to log in place of an entry. */
     Payload payloadFor(Payload original, RefusalOutcome outcome) {
         return switch (outcome) {
@@ -40,7 +45,8 @@ record Refusal(
             // Another shard learns of it as a caller does. In this group, the completion is not logged.
             case RETRIED -> original instanceof Payload.Proposed ? aborted(original, why) : new Payload.NoOp();
             case STOPS -> original;
-            case EXEMPT -> throw new InvariantViolation("The cause " + cause + " cannot refuse " + original + ".");
+            case EXEMPT, REFUSED ->
+                throw new InvariantViolation("The cause " + cause + " cannot refuse " + original + ".");
         };
     }
 

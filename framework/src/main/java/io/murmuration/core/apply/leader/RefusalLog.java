@@ -1,17 +1,37 @@
 package io.murmuration.core.apply.leader;
 
+import io.murmuration.core.apply.LevelRules;
 import io.murmuration.core.model.Payload;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Words the leader's log lines about refused commands. */
 final class RefusalLog {
     private RefusalLog() {}
 
-    static void report(SpeculativeState.Decision decision, LeaderPort port) {
+    static void report(SpeculativeState.Decision decision, LevelRules rules, LeaderPort port) {
+        Refusal refusal = decision.refusal();
+        if (rules.keepsWork() && refusal.cause().isTemporary()) {
+            warnOfWait(decision, port);
+            return;
+        }
+        if (rules.keepsWork() && decision.outcome() == RefusalOutcome.DROPPED) {
+            port.warn("drops timers and results of effects (their folds fail, and too many are set aside; retry or"
+                    + " discard those) command=" + refusal.command() + " index="
+                    + decision.entry().index());
+        }
         String sentence = sentence(decision);
         if (sentence != null) {
-            port.report(sentence, decision.refusal().thrown());
+            port.report(sentence, refusal.thrown());
         }
+    }
+
+    private static void warnOfWait(SpeculativeState.Decision decision, LeaderPort port) {
+        Refusal refusal = decision.refusal();
+        String cause = refusal.cause().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        String why = refusal.why().isEmpty() ? "key=" + refusal.queue() : refusal.why();
+        port.warn((decision.outcome() == RefusalOutcome.PARKED ? "parks timers: " : "refuses commands: ") + cause + " ("
+                + why + ")");
     }
 
     private static @Nullable String sentence(SpeculativeState.Decision decision) {
@@ -22,10 +42,11 @@ final class RefusalLog {
             return "refuses a command (it sends one that is too large)";
         }
         if (decision.outcome() == RefusalOutcome.SET_ASIDE) {
-            return "sets a timer aside "
+            return (decision.entry().timer() == null ? "sets an effect's result aside " : "sets a timer aside ")
                     + switch (refusal.cause()) {
                         case NO_MEMORY -> "(the heap has no room for its rows)";
                         case UNREADABLE -> "(this release cannot read its command) " + details;
+                        case FOLD_THREW -> "(its fold threw) " + details;
                         default -> "(its entity is refused) " + index;
                     };
         }

@@ -8,6 +8,8 @@ public enum RefusalOutcome {
     OVERLOADED,
     /** The caller gets the failure, and its idempotency key retains that. */
     FAILED,
+    /** The entry is logged unchanged. Its result is a rejection that is marked as the framework's. */
+    REFUSED,
     /** The timer fires when the cause has ended. */
     PARKED,
     /** The timer is due again a few seconds later. */

@@ -2,6 +2,7 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.MachineOptions;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when the leader appends the entries that fire parked timers: only while their effect key has room, so waiting
- * writes nothing. Keys take turns. Not thread-safe.
+ * writes nothing. Keys take turns, also with the {@link CauseProbes}. Not thread-safe.
  *
  * <p>What a timer emits is unknown until its dry run, so an entry can find the room used up. Entries are therefore
  * requested in waves, which grow only while all of them are of use.
@@ -34,6 +35,11 @@ final class ResumeSchedule {
 
     private boolean scansAgain;
 
+    private final CauseProbes probes;
+
+    /** The queue of the last wave, if that was a probe. */
+    private @Nullable String probed;
+
     private int waveMax = 1;
     private int wave;
     private long appliedBefore;
@@ -44,12 +50,15 @@ final class ResumeSchedule {
         this.state = state;
         this.tables = state.managed();
         this.limit = limit;
+        this.probes = new CauseProbes(state);
         tables.mayResume = this::add;
     }
 
     /** Rows can hold more keys than the heap, so a scan finds the others later. */
     private void add(String queue) {
-        if (queues.size() < QUEUES_MAX / 2 || !tables.areRows()) {
+        if (ManagedState.Parked.causeOf(queue) != null) {
+            probes.add(queue);
+        } else if (queues.size() < QUEUES_MAX / 2 || !tables.areRows()) {
             queues.add(queue);
         } else {
             scansAgain |= !queues.contains(queue);
@@ -63,7 +72,9 @@ final class ResumeSchedule {
                 scansAgain = false;
             }
             List<String> page = tables.timers.queuesAfter(scanned);
-            page.stream().filter(name -> tables.effects.roomOf(name, limit) > 0).forEach(queues::add);
+            page.stream()
+                    .filter(name -> ManagedState.Parked.causeOf(name) == null && tables.effects.roomOf(name, limit) > 0)
+                    .forEach(queues::add);
             scanned = page.isEmpty() ? null : page.get(page.size() - 1);
         }
     }
@@ -79,9 +90,32 @@ final class ResumeSchedule {
                 return List.of();
             }
             int used = (int) (wave - (state.counts().unusedResumes() - unusedBefore));
-            waveMax = Math.max(1, Math.min(used == wave ? 2 * used : used, WAVE_MAX));
+            if (probed == null) {
+                waveMax = Math.max(1, Math.min(used == wave ? 2 * used : used, WAVE_MAX));
+            } else {
+                probes.ended(probed, wave, used);
+            }
             wave = 0;
         }
+        List<Payload> probe = probes.nextWave();
+        List<Payload> entries = probe.isEmpty() || probed != null ? forBacklog() : List.of();
+        probed = null;
+        if (entries.isEmpty() && !probe.isEmpty()) {
+            entries = probe;
+            probed = ((Payload.Resume) probe.get(0)).queue();
+        }
+        wave = entries.size();
+        appliedBefore = state.counts().resumes();
+        unusedBefore = state.counts().unusedResumes();
+        return entries;
+    }
+
+    /** Whether log time must pass even without commands. */
+    boolean needsTime() {
+        return !probes.isEmpty();
+    }
+
+    private List<Payload> forBacklog() {
         List<Payload> entries;
         do {
             scan();
@@ -105,9 +139,6 @@ final class ResumeSchedule {
                 add(queue);
             }
         }
-        wave = entries.size();
-        appliedBefore = state.counts().resumes();
-        unusedBefore = state.counts().unusedResumes();
         return entries;
     }
 }

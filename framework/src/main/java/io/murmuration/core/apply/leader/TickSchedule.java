@@ -32,12 +32,13 @@ public final class TickSchedule {
     }
 
     /** Returns how many ticks must be appended now. */
-    int step(long now, long millis) {
+    int step(long now, long millis, boolean needsTime) {
         wakeAt = Deadline.NEVER;
         ManagedState.Timer first = state.managed().timers.first();
         int outstanding = (int) (requested - state.counts().ticks());
         FeedRows feed = state.feed();
-        boolean ages = (state.rules().agesEffects() && state.managed().effects.count() > 0)
+        boolean ages = needsTime
+                || (state.rules().agesEffects() && state.managed().effects.count() > 0)
                 || (feed != null && feed.count() > 0)
                 || state.expiry().needsTime();
         if ((first == null && !ages) || outstanding > OUTSTANDING_MAX / 2) {

@@ -196,6 +196,18 @@ public final class RowTimers implements Timers {
     }
 
     @Override
+    public long setAsideBytes() {
+        return setAside.bytes();
+    }
+
+    @Override
+    public List<String> awaitingQueues() {
+        return queuesAfter(Parked.AWAITING).stream()
+                .filter(queue -> Parked.causeOf(queue) != null)
+                .toList();
+    }
+
+    @Override
     public int parkedCount() {
         return parked.count();
     }

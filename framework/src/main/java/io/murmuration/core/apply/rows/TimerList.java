@@ -28,6 +28,9 @@ final class TimerList {
     private int count;
     private @Nullable Timer first;
 
+    /** Negative until it is needed. It is not stored, because sizes differ between releases. */
+    private long bytes = -1;
+
     TimerList(ManagedRows rows, long id, int count) {
         this.rows = rows;
         this.id = id;
@@ -47,10 +50,21 @@ final class TimerList {
         return count;
     }
 
+    long bytes() {
+        if (bytes < 0) {
+            long[] sum = {0};
+            rows.scan(prefix(), prefix(), row -> (sum[0] += row.value().length) > 0);
+            bytes = sum[0];
+        }
+        return bytes;
+    }
+
     /** Returns the key of the new row. */
     byte[] add(Timer timer) {
         byte[] key = keyOf(timer.dueMillis(), timer.sequence());
-        rows.insert(key, RowFormat.ofTimer(timer));
+        byte[] value = RowFormat.ofTimer(timer);
+        rows.insert(key, value);
+        bytes += bytes < 0 ? 0 : value.length;
         boolean beyond = Arrays.compareUnsigned(key, readUntil) > 0;
         if (!beyond || earliest.size() == count) {
             readUntil = beyond ? key : readUntil;
@@ -68,6 +82,7 @@ final class TimerList {
     void remove(Row row) {
         rows.delete(row);
         count--;
+        bytes -= bytes < 0 ? 0 : row.value().length;
         if (earliest.remove(row.key())) {
             first = null;
         }

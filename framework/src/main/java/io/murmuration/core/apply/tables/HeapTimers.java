@@ -3,6 +3,7 @@ package io.murmuration.core.apply.tables;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState.Hold;
 import io.murmuration.core.model.ManagedState.Parked;
+import io.murmuration.core.model.ManagedState.SetAside;
 import io.murmuration.core.model.ManagedState.Timer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ public final class HeapTimers implements Timers {
 
     private long sequence;
     private long bytes;
+    private long setAsideBytes;
 
     /** Takes timers in firing order. */
     public HeapTimers(List<Timer> restored) {
@@ -50,7 +52,7 @@ public final class HeapTimers implements Timers {
     private void put(Timer timer) {
         unlist(byKey.put(timer.key(), timer));
         listOf(timer).add(timer);
-        bytes += timer.key().length() + timer.command().size();
+        countBytes(timer, 1);
         if (timer.hold() instanceof Parked waits) {
             queues.computeIfAbsent(waits.queue(), queue -> new TreeSet<>(FIRING_ORDER))
                     .add(timer);
@@ -67,12 +69,20 @@ public final class HeapTimers implements Timers {
             return;
         }
         listOf(timer).remove(timer);
-        bytes -= timer.key().length() + timer.command().size();
+        countBytes(timer, -1);
         if (timer.hold() instanceof Parked waits) {
             queues.computeIfPresent(waits.queue(), (name, queue) -> {
                 queue.remove(timer);
                 return queue.isEmpty() ? null : queue;
             });
+        }
+    }
+
+    private void countBytes(Timer timer, int sign) {
+        long size = (long) timer.key().length() + timer.command().size();
+        bytes += sign * size;
+        if (timer.hold() instanceof SetAside aside) {
+            setAsideBytes += sign * (size + aside.why().length());
         }
     }
 
@@ -130,6 +140,18 @@ public final class HeapTimers implements Timers {
     @Override
     public int setAsideCount() {
         return setAside.size();
+    }
+
+    @Override
+    public long setAsideBytes() {
+        return setAsideBytes;
+    }
+
+    @Override
+    public List<String> awaitingQueues() {
+        return queues.keySet().stream()
+                .filter(queue -> Parked.causeOf(queue) != null)
+                .toList();
     }
 
     @Override

@@ -61,10 +61,16 @@ public interface Timers {
      */
     List<String> queuesAfter(String after);
 
+    /** The queues of the timers that are parked for another cause than the backlog. There are only a few. */
+    List<String> awaitingQueues();
+
     @Nullable
     Timer firstSetAside();
 
     int setAsideCount();
+
+    /** The approximate size of the timers that are set aside. The first call may read all their rows. */
+    long setAsideBytes();
 
     int parkedCount();
 

@@ -221,10 +221,11 @@ public final class ManagedChecker {
         return timer == null ? Long.MAX_VALUE : timer.dueMillis();
     }
 
-    /** Counts the timers that are set aside. */
+    /** Counts the timers that are set aside, and that the last release should be able to apply. */
     public long setAside(SimNode node) {
-        return Objects.requireNonNull(logOf(node)).model.timers().stream()
-                .filter(timer -> ManagedModel.OPERATOR.equals(timer.waitsFor()))
+        ManagedLog log = Objects.requireNonNull(logOf(node));
+        return log.model.timers().stream()
+                .filter(timer -> ManagedModel.OPERATOR.equals(timer.waitsFor()) && !log.isUnfixed(timer))
                 .count();
     }
 

@@ -22,6 +22,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
 import io.murmuration.testkit.sim.check.ManagedModel.Timer;
@@ -49,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ManagedLog {
     private static final long POSTPONE_MILLIS = 5_000;
+    private static final long PROBE_MILLIS = 1_000;
 
     final ManagedModel model;
     private final SimGroup group;
@@ -65,6 +67,11 @@ final class ManagedLog {
     private final Map<UUID, Effect> emitted = new HashMap<>();
     private final Map<UUID, EntryId> completed = new HashMap<>();
     private final Set<EntryId> discards = new HashSet<>();
+    private final Set<Object> unfixed = new HashSet<>();
+
+    /** By queue, from when the leader may again try a timer whose cause has not ended. */
+    private final Map<String, Long> nextProbes = new HashMap<>();
+
     private Object state;
     private LogTime time;
     private int featureLevel;
@@ -196,6 +203,10 @@ final class ManagedLog {
             payload = decision.original();
             aborted = decision.reply();
             tally.count(aborted.cause() == Cause.FOLD_THREW ? Counted.EXCEPTION : Counted.BACKLOG_FULL);
+            require(
+                    payload instanceof Payload.Proposed || aborted.cause() != Cause.FOLD_THREW || mayDrop(),
+                    Invariant.TIMER_ONCE,
+                    () -> entry.id() + " drops work that has no caller.");
         }
         boolean keyReused = false;
         boolean activates = false;
@@ -220,6 +231,8 @@ final class ManagedLog {
             }
         } else if (payload instanceof Payload.Tick || payload instanceof Payload.Resume) {
             fire(entry, payload, aborted, fold);
+        } else if (payload instanceof Payload.Held held && held.original() instanceof Payload.EffectCompleted result) {
+            setAside(entry, result);
         } else if (payload instanceof Payload.Held held) {
             hold(entry, held);
         } else if (payload instanceof Payload.EffectCompleted completion) {
@@ -317,20 +330,28 @@ final class ManagedLog {
         if (timer == null || waitsFor == null) {
             throw Invariant.TIMER_ONCE.violatedBy(EventFormatter.of(entry) + " holds a timer, but none is due.");
         }
-        if (waitsFor.equals(ManagedModel.OPERATOR)) {
-            Meta meta = time.meta(entry.index(), entry.term(), id, model.version);
+        boolean awaits = ManagedState.Parked.causeOf(waitsFor) != null;
+        if (held.hold() instanceof ManagedState.SetAside aside) {
             require(
-                    timer.command() instanceof Redeployment.Changing changing
-                            ? !IntStream.range(0, group.releases().size()).allMatch(changing::isReadableBy)
-                            : (scarceMemory
-                                            && group.hasRows()
-                                            && ((ManagedState.SetAside) held.hold())
-                                                    .why()
-                                                    .startsWith(GrowthCheck.REFUSAL))
-                                    || (group.hasEntities()
-                                            && throwsIn(group.machine(), state, (Command<?>) timer.command(), meta)),
+                    (timer.command() instanceof Redeployment.Changing changing
+                                    && !IntStream.range(0, group.releases().size())
+                                            .allMatch(changing::isReadableBy))
+                            || (!keepsWork()
+                                    && scarceMemory
+                                    && group.hasRows()
+                                    && aside.why().startsWith(GrowthCheck.REFUSAL))
+                            || ((keepsWork() || group.hasEntities())
+                                    && throwsInAny(entry, (Command<?>) timer.command())),
                     Invariant.TIMER_ONCE,
-                    () -> entry.id() + " sets " + timer + " aside, although every release reads it.");
+                    () -> entry.id() + " sets " + timer + " aside, although every release applies it.");
+            noteFailure(entry, timer);
+        } else if (awaits) {
+            require(
+                    keepsWork()
+                            && group.hasRows()
+                            && (scarceMemory || throwsInAny(entry, (Command<?>) timer.command())),
+                    Invariant.TIMER_ONCE,
+                    () -> entry.id() + " parks " + timer + " as " + waitsFor + " without a cause.");
         } else {
             require(
                     model.backlog() > 0 || model.isBehind(timer, waitsFor),
@@ -339,9 +360,51 @@ final class ManagedLog {
             tally.count(Counted.BACKLOG_FULL);
         }
         if (waitsFor.equals(timer.waitsFor())) {
-            failsToResume(entry);
+            if (awaits && time.elapsedMillis() >= nextProbes.getOrDefault(waitsFor, 0L)) {
+                nextProbes.put(waitsFor, time.elapsedMillis() + PROBE_MILLIS);
+                failedResumesAllowed -= 2;
+            } else {
+                failsToResume(entry);
+            }
         }
         model.hold(timer, waitsFor);
+    }
+
+    private void setAside(Entry entry, Payload.EffectCompleted completion) {
+        complete(entry, completion, new Reply.Aborted(Cause.FOLD_THREW, ""), null);
+        require(
+                keepsWork() && entry.id().equals(completed.get(completion.id())),
+                Invariant.RESULT_ONCE,
+                () -> entry.id() + " sets a result aside at level " + featureLevel + ", or twice.");
+        Timer timer = new Timer(
+                "//result/" + completion.key() + "/" + completion.id(),
+                time.elapsedMillis(),
+                group.codec().decode(Objects.requireNonNull(completion.result())),
+                ManagedModel.OPERATOR);
+        model.schedule(timer);
+        noteFailure(entry, timer);
+    }
+
+    private void noteFailure(Entry entry, Timer timer) {
+        tally.count(Counted.EXCEPTION);
+        Meta meta = time.meta(entry.index(), entry.term(), id, model.version);
+        if (throwsIn(group.releases().get(group.releases().size() - 1), state, (Command<?>) timer.command(), meta)) {
+            unfixed.add(timer.command());
+        }
+    }
+
+    /** Whether even the last release threw for a timer when it was set aside, so that a retry need not help. */
+    boolean isUnfixed(Timer timer) {
+        return unfixed.contains(timer.command());
+    }
+
+    private boolean keepsWork() {
+        return featureLevel >= FeatureLevel.KEPT_WORK;
+    }
+
+    /** Only a small heap lets a run reach the bound of what is set aside. */
+    private boolean mayDrop() {
+        return !keepsWork() || (scarceMemory && model.nextTimer(ManagedModel.OPERATOR) != null);
     }
 
     private void fire(Entry entry, Payload payload, Reply.@Nullable Aborted aborted, @Nullable Fold fold) {
@@ -500,6 +563,8 @@ final class ManagedLog {
     private void requireCause(Entry entry, Encoded command, Reply.@Nullable Aborted aborted) {
         if (aborted != null && aborted.cause() == Cause.FOLD_THREW) {
             requireThrows(entry, (Command<?>) group.codec().decode(command));
+        } else if (aborted != null && keepsWork() && aborted.why().endsWith(Refusals.INDEX_NOT_READY)) {
+            requireThrows(entry, (Command<?>) group.codec().decode(command));
         } else if (aborted != null && !(scarceMemory && aborted.why().startsWith(GrowthCheck.REFUSAL))) {
             require(
                     model.backlog() > 0 || model.timers().stream().anyMatch(timer -> timer.waitsFor() != null),
@@ -508,10 +573,14 @@ final class ManagedLog {
         }
     }
 
-    private void requireThrows(Entry entry, Command<?> command) {
+    private boolean throwsInAny(Entry entry, Command<?> command) {
         Meta meta = time.meta(entry.index(), entry.term(), id, model.version);
+        return group.releases().stream().anyMatch(release -> throwsIn(release, state, command, meta));
+    }
+
+    private void requireThrows(Entry entry, Command<?> command) {
         require(
-                group.releases().stream().anyMatch(release -> throwsIn(release, state, command, meta)),
+                throwsInAny(entry, command),
                 Invariant.REJECTION_STANDS,
                 () -> command + " was rejected at " + entry.id() + ", but its fold does not throw there.");
     }

@@ -1,0 +1,141 @@
+package io.murmuration.testkit.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.actor.memory.MemoryUse;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import io.murmuration.testkit.replay.Application.Trait;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Timers and results that are set aside or parked hold up nothing else, and cost little while they wait. */
+@Tag("extended")
+@Tag("cpu")
+final class KeptWorkTest {
+    private static LeaderScript leader(Trait... traits) {
+        return new LeaderScript(new Application(Set.of(traits)), FeatureLevel.LATEST, false);
+    }
+
+    @Test
+    void resultsThatAreSetAsideLeaveTheBacklogAndSurviveAnEarlyRetry() {
+        LeaderScript leader = leader(Trait.ENTITIES);
+        // The backlog takes 20 effects, and two of one key.
+        IntStream.range(0, 30).forEach(each -> leader.run("b", "emit q > add 1, throw"));
+        leader.run("b", "emit q > add 100");
+        assertThat(leader.valueOf("b")).isEqualTo(100);
+
+        leader.intervene(Intervention.Kind.RETRY_TIMERS, "");
+        leader.elect();
+        int entries = leader.log.entries.size();
+        leader.pass(60_000);
+        assertThat(leader.log.entries).as("an idle log").hasSize(entries);
+
+        assertThat(leader.firstTimer()).startsWith("//result/q/");
+        leader.intervene(Intervention.Kind.DISCARD_TIMER, leader.firstTimer());
+        leader.application.removed = "throw";
+        leader.intervene(Intervention.Kind.RETRY_TIMERS, "");
+        assertThat(leader.valueOf("b")).isEqualTo(129);
+        assertThat(leader.handlerCalls).isEqualTo(31);
+    }
+
+    @Test
+    void aRepeatedCompletionSetsNoSecondResultAside() {
+        LeaderScript leader = leader(Trait.ENTITIES);
+        leader.run("b", "emit q > add 1, throw");
+        Payload.Held held = (Payload.Held)
+                leader.log.entries.get(leader.log.entries.size() - 1).payload();
+        leader.application.removed = "throw";
+        leader.submit(held.original());
+        leader.intervene(Intervention.Kind.RETRY_TIMERS, "");
+        leader.append(held);
+
+        assertThat(leader.valueOf("b")).isEqualTo(1);
+        assertThat(leader.replica.pending().timers()).isEmpty();
+    }
+
+    @Test
+    void pastTheBoundRowsAreDroppedAndReported() {
+        exceedTheBound(Trait.ENTITIES);
+    }
+
+    @Test
+    void pastTheBoundAPlainStateDropsWorkToo() {
+        exceedTheBound(Trait.MUTABLE);
+    }
+
+    private static void exceedTheBound(Trait state) {
+        LeaderScript leader = leader(state);
+        leader.fillHeap(0); // leaves this group a thousandth of the limit
+        long bound = leader.replica.memory.pool(MemoryUse.DATA).share() / 8;
+        IntStream.range(0, 20).forEach(each -> leader.run("b", "emit q > throw", "timer t" + each + " 0 > throw"));
+        List<ManagedState.Timer> kept = leader.replica.pending().timers();
+        assertThat(kept).hasSizeBetween(2, (int) (bound / 512));
+        assertThat(leader.warnings())
+                .filteredOn(line -> line.contains("drops timers and results"))
+                .hasSize(1);
+
+        leader.elect();
+        leader.run("b", "emit q > throw");
+        assertThat(leader.replica.pending().timers()).as("under a new leader").hasSameSizeAs(kept);
+
+        leader.intervene(Intervention.Kind.DISCARD_TIMER, leader.firstTimer());
+        leader.run("b", "emit q > throw");
+        assertThat(leader.replica.pending().timers()).as("with room for one").hasSameSizeAs(kept);
+    }
+
+    @Test
+    void timersThatAwaitMemoryWriteLittleAndResumeUnderTheNextLeader() {
+        LeaderScript leader = leader(Trait.TABLES);
+        leader.run("ballast", "fill *1500 2");
+        leader.run("c", "timer index 100 > add 1, texts");
+        IntStream.range(0, 50).forEach(each -> leader.run("b", "timer t" + each + " 100 > add 1, put r" + each));
+        leader.fillHeap(130);
+        leader.pass(100);
+        int entries = leader.log.entries.size();
+        leader.pass(60_000);
+        assertThat(leader.log.entries.size() - entries)
+                .as("a tick and two attempts every 5 s")
+                .isEqualTo(36);
+        assertThat(leader.valueOf("b")).isZero();
+
+        leader.elect();
+        leader.fillHeap(0);
+        leader.pass(5_000);
+        assertThat(leader.valueOf("b")).isEqualTo(50);
+        assertThat(leader.valueOf("c")).as("the timer with another cause").isZero();
+    }
+
+    @Test
+    void anIndexBuildResumesWhenMemoryIsFree() {
+        LeaderScript leader = leader(Trait.TABLES);
+        leader.run("b", "fill *200 20", "timer t 0 > add 1, texts");
+        leader.fillHeap(100);
+        leader.activate(FeatureLevel.LATEST, 1);
+        leader.pass(20_000);
+        assertThat(leader.valueOf("b")).isZero();
+
+        leader.fillHeap(0);
+        leader.pass(20_000);
+        assertThat(leader.valueOf("b")).isEqualTo(1);
+        int entries = leader.log.entries.size();
+        leader.pass(60_000);
+        assertThat(leader.log.entries).as("an idle log").hasSize(entries);
+    }
+
+    @Test
+    void theLeaderLogsAFoldsWarningOnceAMinute() {
+        LeaderScript leader = leader(Trait.TABLES);
+        String program = "put hold, emit refund, reject";
+        leader.run("a", "throw", program, program);
+        leader.pass(61_000);
+        leader.run("b", program, program);
+
+        assertThat(leader.warnings()).filteredOn(line -> line.contains("rows")).hasSize(2);
+    }
+}
