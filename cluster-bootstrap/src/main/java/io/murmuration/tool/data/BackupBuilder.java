@@ -10,13 +10,11 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.CellLayout;
-import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityRefused;
@@ -149,7 +147,8 @@ final class BackupBuilder implements Item.Sink, Closeable {
                 one.version(),
                 new ManagedState.Retention(
                         Math.max(one.retention().millis(), other.retention().millis()),
-                        Math.max(one.retention().bytes(), other.retention().bytes())));
+                        Math.max(one.retention().bytes(), other.retention().bytes())),
+                Math.max(one.featureLevel(), other.featureLevel()));
     }
 
     private UUID idOf(String name) {
@@ -219,9 +218,6 @@ final class BackupBuilder implements Item.Sink, Closeable {
                             awaited.owner().key(),
                             awaited.request()),
                     awaited.incarnation().getBytes(UTF_8));
-            if (!awaited.incarnation().equals(Incarnations.ANY)) {
-                shard.featureLevel = FeatureLevel.KEPT_WORK;
-            }
         } else if (item instanceof Item.Timer timer) {
             shard.managed.timer(new ManagedState.Timer(
                     timer.key(),
@@ -379,10 +375,9 @@ final class BackupBuilder implements Item.Sink, Closeable {
         UUID id = idOf(group);
         PlacementMap map = PlacementMap.ofExisting(
                 new ServiceIdentity(layout.shards(), layout.replicationFactor(), ShardedGroup.KEY_HASH_VERSION), id);
-        Item.Shard start = new Item.Shard(new EntryId(1, 1), 0, 0, 0, ManagedState.Retention.INITIAL);
+        Item.Shard start = Item.Shard.empty(0);
         Blocks head = NewShard.head(
                 id,
-                FeatureLevel.CHECKED_REPLAY,
                 start,
                 application.codecOf(PlacementMachine.MACHINE).encodeState(map, Long.MAX_VALUE),
                 ManagedState.EMPTY);

@@ -109,7 +109,8 @@ final class BackupReader {
                     head.timeMillis(),
                     head.elapsedMillis(),
                     head.managed().version(),
-                    head.managed().retention());
+                    head.managed().retention(),
+                    Math.max(Item.Shard.LEVEL_MIN, head.members().featureLevel()));
         }
     }
 

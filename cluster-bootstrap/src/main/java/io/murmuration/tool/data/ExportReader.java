@@ -10,6 +10,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Incarnations;
@@ -91,7 +92,10 @@ final class ExportReader {
                     (int) shard.number("meta.version", 0, Integer.MAX_VALUE),
                     new ManagedState.Retention(
                             shard.number("meta.keyMillis", 0, Long.MAX_VALUE),
-                            shard.number("meta.keyBytes", 0, Long.MAX_VALUE))));
+                            shard.number("meta.keyBytes", 0, Long.MAX_VALUE)),
+                    shard.has("meta.featureLevel")
+                            ? (int) shard.number("meta.featureLevel", Item.Shard.LEVEL_MIN, FeatureLevel.LATEST)
+                            : Item.Shard.LEVEL_MIN));
         }
         return new Item.Cut(layout, taken, shards);
     }

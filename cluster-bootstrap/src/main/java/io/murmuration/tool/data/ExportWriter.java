@@ -47,23 +47,21 @@ record ExportWriter(Application application, OutputStream out) implements Item.S
                                 .put("taken", cut.taken().toString())));
         for (int number = 0; number < cut.shards().size(); number++) {
             Item.Shard shard = cut.shards().get(number);
+            ObjectNode meta = Output.object()
+                    .put("index", shard.last().index())
+                    .put("term", shard.last().term())
+                    .put("time", time(shard.timeMillis()))
+                    .put("elapsedMillis", shard.elapsedMillis())
+                    .put("version", shard.version())
+                    .put("keyMillis", Long.toString(shard.retention().millis()))
+                    .put("keyBytes", Long.toString(shard.retention().bytes()));
+            if (shard.featureLevel() > Item.Shard.LEVEL_MIN) {
+                meta.put("featureLevel", shard.featureLevel());
+            }
             write(line("shard")
                     .put("shard", number)
                     .<ObjectNode>set("value", Output.object())
-                    .set(
-                            "meta",
-                            Output.object()
-                                    .put("index", shard.last().index())
-                                    .put("term", shard.last().term())
-                                    .put("time", time(shard.timeMillis()))
-                                    .put("elapsedMillis", shard.elapsedMillis())
-                                    .put("version", shard.version())
-                                    .put(
-                                            "keyMillis",
-                                            Long.toString(shard.retention().millis()))
-                                    .put(
-                                            "keyBytes",
-                                            Long.toString(shard.retention().bytes()))));
+                    .set("meta", meta));
         }
     }
 

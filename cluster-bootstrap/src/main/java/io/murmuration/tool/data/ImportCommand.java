@@ -1,8 +1,6 @@
 package io.murmuration.tool.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.Kind;
 import io.murmuration.tool.cli.CommandException;
@@ -157,7 +155,7 @@ public final class ImportCommand implements Callable<Integer> {
     private void readPlain(Application application, Layout layout, InputText first, Item.Sink sink) throws IOException {
         MachineOptions options = application.machine.options();
         List<Kind> kinds = application.kinds().all();
-        Item.Shard start = new Item.Shard(new EntryId(1, 1), 0, 0, options.version(), ManagedState.Retention.INITIAL);
+        Item.Shard start = Item.Shard.empty(options.version());
         sink.begin(new Item.Cut(layout, Instant.now(), Collections.nCopies(layout.groups(), start)));
         for (int input = 0; input < inputs.size(); input++) {
             String wanted = kindOf(input);

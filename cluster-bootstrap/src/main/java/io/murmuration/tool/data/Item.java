@@ -4,6 +4,7 @@ import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Incarnations;
@@ -30,8 +31,24 @@ sealed interface Item {
     /** Where and when the data was taken. */
     record Cut(Layout layout, Instant taken, List<Shard> shards) {}
 
-    /** What a shard's log continues from. */
-    record Shard(EntryId last, long timeMillis, long elapsedMillis, int version, ManagedState.Retention retention) {}
+    /**
+     * What a shard's log continues from. It keeps its feature level, or older rules would apply until the next
+     * activation.
+     */
+    record Shard(
+            EntryId last,
+            long timeMillis,
+            long elapsedMillis,
+            int version,
+            ManagedState.Retention retention,
+            int featureLevel) {
+        /** The lowest level that has rows. */
+        static final int LEVEL_MIN = FeatureLevel.CHECKED_REPLAY;
+
+        static Shard empty(int version) {
+            return new Shard(new EntryId(1, 1), 0, 0, version, ManagedState.Retention.INITIAL, LEVEL_MIN);
+        }
+    }
 
     /** An entity. The first kind has an empty name. */
     record Owner(String kind, String key) {

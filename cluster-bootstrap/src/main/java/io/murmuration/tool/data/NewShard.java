@@ -13,7 +13,6 @@ import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.RowCounters;
@@ -60,9 +59,6 @@ final class NewShard {
     long origin;
 
     long keysHash;
-
-    /** The lowest level whose rules understand all rows. */
-    int featureLevel = FeatureLevel.CHECKED_REPLAY;
 
     private final Sorter rows;
     private final Application application;
@@ -130,7 +126,6 @@ final class NewShard {
         Blocks head = application.hasEntities()
                 ? head(
                         id,
-                        featureLevel,
                         start,
                         empty.get(),
                         new ManagedState(start.version(), List.of(), List.of(), retention, List.of(), counters))
@@ -147,12 +142,12 @@ final class NewShard {
         });
     }
 
-    static Blocks head(UUID id, int featureLevel, Item.Shard start, EncodedState state, ManagedState managed) {
+    static Blocks head(UUID id, Item.Shard start, EncodedState state, ManagedState managed) {
         return SnapshotFormat.toBlocks(
                 new Snapshot(
                         id,
                         start.last(),
-                        Members.NONE.withFeatureLevel(featureLevel),
+                        Members.NONE.withFeatureLevel(start.featureLevel()),
                         start.timeMillis(),
                         start.elapsedMillis(),
                         start.timeMillis(),
@@ -180,7 +175,6 @@ final class NewShard {
         }
         return head(
                 id,
-                featureLevel,
                 start,
                 new EncodedState(state.serializer(), state.manifest(), Blocks.of(state.bytes())),
                 new ManagedState(

@@ -9,6 +9,8 @@ import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -151,12 +153,43 @@ final class DataMoveTest {
 
     @ParameterizedTest
     @ValueSource(ints = {FeatureLevel.CHECKED_REPLAY, FeatureLevel.KEPT_WORK})
-    void anImportHasTheLevelThatItsRequestsNeed(int level) throws IOException {
+    void anImportKeepsTheFeatureLevel(int level) throws IOException {
         FoldedService service = new FoldedService(APPLICATION, layout(0), new Random(1), level);
-        service.ask(0, null, new Purses.Pay("ann", "shop", 5, ""));
+        service.ask(0, null, new Purses.Later("ann", "due", 0));
         service.restore(move(APPLICATION, service.backUp(next()), layout(0), true));
 
         assertThat(service.shards.get(0).members().featureLevel()).isEqualTo(level);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resultsThatAreSetAsideFollowTheirEntities(boolean asJson) throws IOException {
+        Random random = new Random(1);
+        FoldedService before = new FoldedService(APPLICATION, layout(2), random);
+        for (String purse : PURSES) {
+            int shard = before.shardOf(purse);
+            before.ask(shard, null, new Purses.Pay(purse, "shop", 5, ""));
+            var effects = before.shards.get(shard).managed().effects;
+            String queue = effects.keysAfter("").get(0);
+            var completed = new Payload.EffectCompleted(
+                    queue, effects.first(queue).id(), before.codec.encode(new Purses.Refund(purse)));
+            before.fold(shard, new Payload.Held(completed, new ManagedState.SetAside("a bug")));
+        }
+        FoldedService after = new FoldedService(APPLICATION, layout(3), random)
+                .restore(move(APPLICATION, before.backUp(next()), layout(3), asJson));
+
+        assertThat(after.shards.stream()
+                        .mapToInt(shard -> shard.managed().timers.setAsideCount())
+                        .sum())
+                .isEqualTo(PURSES.size());
+        for (int shard = 0; shard < 3; shard++) {
+            assertThat(after.shards.get(shard).members().featureLevel()).isEqualTo(FeatureLevel.LATEST);
+            after.shards.get(shard).managed().timers.retryAll();
+            after.tick(shard);
+        }
+        for (String purse : PURSES) {
+            assertThat(entities(after, purse).findOrInitial(purse)).isEqualTo(new Purses.Purse(-4, 0));
+        }
     }
 
     private static EntityState<?> entities(FoldedService service, String key) {

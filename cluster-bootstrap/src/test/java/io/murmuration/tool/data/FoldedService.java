@@ -49,7 +49,7 @@ final class FoldedService {
     final Layout layout;
     final List<AppliedState<?>> shards = new ArrayList<>();
     private final Application application;
-    private final Codec codec;
+    final Codec codec;
     private final long[] clocks;
 
     FoldedService(Application application, Layout layout, Random random) {
