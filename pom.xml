@@ -48,6 +48,7 @@
     <module>benchmarks</module>
     <module>examples/counter</module>
     <module>examples/bank</module>
+    <module>examples/demo-support</module>
     <module>examples/inventory</module>
     <module>examples/locks</module>
     <module>examples/wallets</module>

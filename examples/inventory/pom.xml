@@ -48,6 +48,12 @@
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-testkit</artifactId>
     </dependency>
+    <dependency>
+      <!-- Only for the demo. -->
+      <groupId>io.murmuration</groupId>
+      <artifactId>murmuration-example-demo-support</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 
   <build>

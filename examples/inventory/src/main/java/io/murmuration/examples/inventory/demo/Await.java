@@ -1,5 +1,6 @@
 package io.murmuration.examples.inventory.demo;
 
+import io.murmuration.examples.support.Attempts;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -7,7 +8,6 @@ import java.util.concurrent.Callable;
 /** Waits for conditions instead of fixed times, so that the demo also works on a slow machine. */
 final class Await {
     static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final long PAUSE_MILLIS = 100;
 
     private Await() {}
 
@@ -16,14 +16,13 @@ final class Await {
     }
 
     static <T> T value(String what, Callable<Optional<T>> attempt) throws Exception {
-        long start = System.nanoTime();
-        while (System.nanoTime() - start < LIMIT.toNanos()) {
+        Attempts attempts = new Attempts(LIMIT);
+        do {
             Optional<T> result = attempt.call();
             if (result.isPresent()) {
                 return result.get();
             }
-            Thread.sleep(PAUSE_MILLIS);
-        }
+        } while (attempts.awaitNext());
         throw new IllegalStateException("Waited " + LIMIT.toSeconds() + " s for " + what + ".");
     }
 }

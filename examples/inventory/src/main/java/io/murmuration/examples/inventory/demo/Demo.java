@@ -5,12 +5,16 @@ import io.murmuration.examples.inventory.Inventory.Ship;
 import io.murmuration.examples.inventory.demo.Evidence.Attempt;
 import io.murmuration.examples.inventory.demo.Evidence.Entry;
 import io.murmuration.examples.inventory.demo.Evidence.Fault;
+import io.murmuration.examples.support.DemoRunner;
+import io.murmuration.examples.support.Progress;
+import io.murmuration.examples.support.Topology;
 import io.murmuration.testkit.jvm.FreePorts;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,7 +32,7 @@ public final class Demo {
     /** The hold of the reservation that must still be pending when a fault begins. */
     private static final Duration HOLD_ACROSS = Duration.ofSeconds(4);
 
-    private final long startNanos = System.nanoTime();
+    private final Progress progress = new Progress(5, Locale.getDefault(Locale.Category.FORMAT));
     private final List<Integer> httpPorts = FreePorts.take(3);
     private final Client client = new Client(httpPorts);
     private final List<Attempt> attempts = new CopyOnWriteArrayList<>();
@@ -41,20 +45,10 @@ public final class Demo {
 
     /** {@return whether every guarantee held} */
     public static boolean run() {
-        AtomicBoolean interrupted = new AtomicBoolean();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted.set(true)));
-        // The cluster kills its JVMs and deletes their files when it is closed, and on Ctrl-C.
-        try (JvmCluster cluster = JvmCluster.create()) {
-            try {
-                return report(new Verdict(new Demo(cluster).collectEvidence()), System.out::println);
-            } catch (Exception failure) {
-                if (!interrupted.get()) {
-                    cluster.nodes().forEach(node -> System.err.println(node.output()));
-                    System.err.println("FAILED: the demo could not finish. " + failure);
-                }
-                return false;
-            }
-        }
+        return DemoRunner.run(
+                DemoRunner.TEMPORARY_DIRECTORY,
+                failure -> "the demo could not finish. " + failure,
+                cluster -> report(new Verdict(new Demo(cluster).collectEvidence()), System.out::println));
     }
 
     static boolean report(Verdict verdict, Consumer<String> out) {
@@ -71,16 +65,16 @@ public final class Demo {
 
     private Evidence collectEvidence() throws Exception {
         try (Warehouse warehouse = new Warehouse(0, this::receive)) {
-            say("Starting three nodes, and a warehouse that fails every fifth webhook call.");
+            progress.say("Starting three nodes, and a warehouse that fails every fifth webhook call.");
             addNodes(warehouse.url());
             cluster.startAll(Await.LIMIT);
             client.restock(STOCK);
-            say(CUSTOMERS + " customers reserve bolts, and confirm two reservations in three.");
+            progress.say(CUSTOMERS + " customers reserve bolts, and confirm two reservations in three.");
 
             Fault leaderKill = survive("the leader's death", this::leader, false);
             Fault restart = survive("the full restart", this::running, true);
 
-            say("Sending all " + client.requests() + " requests again with their keys. The faults caused "
+            progress.say("Sending all " + client.requests() + " requests again with their keys. The faults caused "
                     + client.retries() + " retries.");
             client.repeatAll();
             long available = client.available();
@@ -94,16 +88,11 @@ public final class Demo {
     }
 
     private void addNodes(String webhook) {
-        String addresses = "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d"
-                .formatted(FreePorts.take(3).toArray());
-        for (int n = 1; n <= 3; n++) {
-            String name = "n" + n;
-            List<String> options = new ArrayList<>(List.of("--node", name, "--members", "n1,n2,n3"));
-            options.addAll(List.of(
-                    "--addresses", addresses, "--data-dir", cluster.folder(name).toString()));
-            options.add("-Dinventory.http.port=" + httpPorts.get(n - 1));
-            options.add("-Dinventory.webhook=" + webhook);
-            cluster.node(name, DemoNode.class, options.toArray(String[]::new));
+        Topology topology = new Topology("n");
+        for (int n = 0; n < httpPorts.size(); n++) {
+            List<String> settings =
+                    List.of("-Dinventory.http.port=" + httpPorts.get(n), "-Dinventory.webhook=" + webhook);
+            topology.addMember(cluster, n, DemoNode.class, settings);
         }
     }
 
@@ -122,7 +111,7 @@ public final class Demo {
         long from = System.currentTimeMillis();
         warehouseDown = false;
         if (restart) {
-            say("Restarting all three nodes.");
+            progress.say("Restarting all three nodes.");
             cluster.startAll(Await.LIMIT);
         }
 
@@ -136,7 +125,7 @@ public final class Demo {
                 "all reservations to expire or ship",
                 () -> ask(survivor, "open").equals("0"));
         client.confirm(abandoned); // too late
-        say("Every reservation has expired or shipped.");
+        progress.say("Every reservation has expired or shipped.");
         return new Fault(name, from, System.currentTimeMillis());
     }
 
@@ -151,8 +140,8 @@ public final class Demo {
         victims.forEach(victim -> victim.handle().destroyForcibly());
         victims.forEach(victim -> victim.awaitExit(Await.LIMIT));
         List<String> names = victims.stream().map(JvmNode::name).toList();
-        say("Killed " + (names.size() == 1 ? "the leader, " : "the other nodes, ") + String.join(" and ", names)
-                + ", with SIGKILL.");
+        progress.say("Killed " + (names.size() == 1 ? "the leader, " : "the other nodes, ")
+                + String.join(" and ", names) + ", with SIGKILL.");
         return Optional.of(abandoned);
     }
 
@@ -213,9 +202,5 @@ public final class Demo {
                 node.name() + " to answer \"" + question + "\"",
                 () -> Optional.of(node.ask(question).get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS))
                         .filter(answer -> !answer.startsWith("!")));
-    }
-
-    private void say(String text) {
-        System.out.printf("%5.1f s  %s%n", (System.nanoTime() - startNanos) / 1e9, text);
     }
 }

@@ -1,8 +1,8 @@
 package io.murmuration.examples.shop.demo;
 
 import io.murmuration.GroupClient;
-import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
+import io.murmuration.examples.support.Attempts;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
@@ -10,7 +10,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,7 +19,6 @@ final class Calls {
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final Duration ATTEMPT = Duration.ofSeconds(20);
-    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private Calls() {}
 
@@ -36,7 +34,7 @@ final class Calls {
 
     /** The request must be safe to repeat, and receives the timeout of its attempt. */
     static <R> R retried(Function<Duration, CompletionStage<R>> request) {
-        long start = System.nanoTime();
+        Attempts attempts = new Attempts(TIMEOUT);
         while (true) {
             try {
                 return request.apply(ATTEMPT).toCompletableFuture().join();
@@ -44,10 +42,8 @@ final class Calls {
                 Throwable cause = failure.getCause();
                 boolean passes = cause instanceof OutcomeUnknownException
                         || cause instanceof TimeoutException
-                        || cause instanceof NotAppliedException.Overloaded
-                        || cause instanceof NotAppliedException.NoLeader
-                        || cause instanceof NotAppliedException.SessionEnded;
-                if (!passes || !pause(start)) {
+                        || Attempts.isTransientRefusal(cause);
+                if (!passes || !attempts.awaitNext()) {
                     throw cause instanceof RuntimeException unchecked ? unchecked : failure;
                 }
             }
@@ -56,19 +52,14 @@ final class Calls {
 
     /** Polls a value until it satisfies a condition. */
     static <T> T until(String otherwise, Supplier<T> read, Predicate<T> holds) {
-        long start = System.nanoTime();
+        Attempts attempts = new Attempts(TIMEOUT);
         while (true) {
             T value = read.get();
             if (holds.test(value)) {
                 return value;
-            } else if (!pause(start)) {
+            } else if (!attempts.awaitNext()) {
                 throw new IllegalStateException(otherwise + ": " + value);
             }
         }
-    }
-
-    private static boolean pause(long start) {
-        LockSupport.parkNanos(PAUSE.toNanos());
-        return System.nanoTime() - start < TIMEOUT.toNanos();
     }
 }

@@ -2,11 +2,10 @@ package io.murmuration.examples.shop.demo;
 
 import io.murmuration.examples.shop.Order;
 import io.murmuration.examples.shop.Product.Restock;
+import io.murmuration.examples.support.DemoRunner;
+import io.murmuration.examples.support.Progress;
 import io.murmuration.machine.RowPage;
-import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sells from a sharded shop through a failover, and then checks every order, product and index. */
 public final class Demo {
-    private final long startNanos = System.nanoTime();
+    private final Progress progress = new Progress(7, Locale.ROOT);
 
     private final @Nullable SalesReport report;
 
@@ -38,9 +37,8 @@ public final class Demo {
             System.err.println("FAILED: the database of --report cannot be used. " + failure.getMessage());
             return false;
         }
-        demo.say("Starting three nodes with 256 MB of heap each, and four shards on disk.");
-        // This kills its JVMs and deletes their files when it is closed, and on Ctrl-C.
-        try (JvmCluster jvms = JvmCluster.createIn(Path.of(System.getProperty("java.io.tmpdir")))) {
+        demo.progress.say("Starting three nodes with 256 MB of heap each, and four shards on disk.");
+        return DemoRunner.run(DemoRunner.TEMPORARY_DIRECTORY, Exception::toString, jvms -> {
             try (Cluster cluster = new Cluster(jvms, demo.report)) {
                 Buyers buyers = demo.sell(cluster, orders);
                 if (plantBug) {
@@ -50,18 +48,14 @@ public final class Demo {
                 System.out.println(
                         "\nOK: nothing is oversold, every order has settled, and the indices match the model.");
                 return true;
-            } catch (IOException | SQLException | RuntimeException failure) {
-                jvms.nodes().forEach(node -> System.err.println(node.output()));
-                System.err.println("FAILED: " + failure);
-                return false;
             }
-        }
+        });
     }
 
     private Buyers sell(Cluster cluster, int orders) {
         cluster.awaitBalance();
         long seed = ThreadLocalRandom.current().nextLong();
-        say("Placing " + orders + " orders. Seed: " + seed);
+        progress.say("Placing " + orders + " orders. Seed: " + seed);
         Buyers buyers = new Buyers(cluster.shop(), orders, seed);
         if (report != null) {
             cluster.awaitProjection(true);
@@ -70,22 +64,22 @@ public final class Demo {
         CompletableFuture<Void> done = buyers.start();
         awaitOrders(buyers, done, orders / 4);
         JvmNode leader = cluster.killLeader();
-        say("Killed " + leader.name() + ", the leader of shard 0, with SIGKILL after "
+        progress.say("Killed " + leader.name() + ", the leader of shard 0, with SIGKILL after "
                 + buyers.model().size() + " orders.");
         awaitOrders(buyers, done, orders / 2);
         leader.begin().awaitReady(Calls.TIMEOUT);
-        say("Restarted " + leader.name() + ".");
+        progress.say("Restarted " + leader.name() + ".");
         if (report != null) {
             cluster.awaitBalance();
             cluster.awaitProjection(false);
             buyers.release();
             awaitOrders(buyers, done, orders / 5 * 4);
             JvmNode owner = cluster.killProjection();
-            say("Killed " + owner.name() + ", which ran the projection of shard 0, after "
+            progress.say("Killed " + owner.name() + ", which ran the projection of shard 0, after "
                     + buyers.model().size() + " orders.");
             done.join();
             owner.begin().awaitReady(Calls.TIMEOUT);
-            say("Restarted " + owner.name() + ".");
+            progress.say("Restarted " + owner.name() + ".");
         }
         done.join();
         return buyers;
@@ -100,24 +94,20 @@ public final class Demo {
 
     private void check(Cluster cluster, Audit audit) throws SQLException {
         List<RowPage.Entry<Order>> orders = audit.settledOrders();
-        say("All orders have settled: "
+        progress.say("All orders have settled: "
                 + orders.stream()
                         .collect(Collectors.groupingBy(
                                 order -> order.value().status(), TreeMap::new, Collectors.counting())));
         audit.checkStock(orders);
-        say("Every item is either paid for or in stock.");
+        progress.say("Every item is either paid for or in stock.");
         audit.checkIndices(orders);
-        say("The orders by customer and by status match the model.");
+        progress.say("The orders by customer and by status match the model.");
         if (report != null) {
             cluster.awaitProjection(true);
-            say("The table shop_sales equals the model, with " + report.check(audit.buyers()) + " items.");
+            progress.say("The table shop_sales equals the model, with " + report.check(audit.buyers()) + " items.");
         }
         cluster.awaitBalance();
         cluster.verify();
-        say("murmuration verify --service agrees.");
-    }
-
-    private void say(String line) {
-        System.out.printf(Locale.ROOT, "%7.1f s  %s%n", (System.nanoTime() - startNanos) / 1e9, line);
+        progress.say("murmuration verify --service agrees.");
     }
 }

@@ -4,9 +4,8 @@ import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.RemoteClient;
 import io.murmuration.bootstrap.MurmurationNode;
-import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.examples.support.DemoCluster;
 import io.murmuration.examples.wallets.Wallet;
-import io.murmuration.testkit.jvm.FreePorts;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.io.IOException;
@@ -19,68 +18,36 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Three nodes on 127.0.0.1, each in its own JVM, and a client in this one. Not thread-safe. */
 final class Cluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(3);
-    private static final int SIZE = 3;
 
-    private final List<String> members;
-    private final List<JvmNode> nodes = new ArrayList<>();
+    private final DemoCluster cluster;
+    private final List<JvmNode> nodes;
     private final Set<JvmNode> expected = new HashSet<>();
-    private final List<Integer> managementPorts = FreePorts.take(SIZE);
-    private final String addresses;
-    private final Path tokenFile;
-    private final String temporaryDirectory;
     private @Nullable MurmurationNode client;
 
     /** The nodes are named by the prefix and a number. None is started yet. */
     Cluster(JvmCluster jvms, String prefix, List<String> settings) throws IOException {
-        members = IntStream.rangeClosed(1, SIZE).mapToObj(n -> prefix + n).toList();
-        addresses = Stream.concat(members.stream(), Stream.of("demo"))
-                .map(name -> name + "=127.0.0.1:" + FreePorts.take(1).get(0))
-                .collect(Collectors.joining(","));
-        // Only this user can read the directory, unlike a command line.
-        String token = UUID.randomUUID().toString();
-        tokenFile = Files.writeString(jvms.folder(prefix + ".token"), token);
-        Path tokens = Files.writeString(jvms.folder(prefix + ".tokens"), "demo admin " + token + "\n");
-        // RocksDB unpacks its library there, and a killed JVM does not delete it.
-        temporaryDirectory = "-Djava.io.tmpdir=" + Files.createDirectories(jvms.folder("tmp"));
-
-        for (int n = 0; n < SIZE; n++) {
-            String name = members.get(n);
-            List<String> options = new ArrayList<>(identity(name));
-            options.addAll(List.of("--data-dir", jvms.folder(name).toString(), "--tokens-file", tokens.toString()));
-            options.add("-Dmurmuration.bootstrap.management=on");
-            options.add("-Dpekko.management.http.port=" + managementPorts.get(n));
-            options.addAll(settings);
-            nodes.add(jvms.node(name, DemoNode.class, options.toArray(String[]::new))
-                    .options(temporaryDirectory));
-        }
-    }
-
-    private List<String> identity(String name) {
-        return List.of("--node", name, "--members", String.join(",", members), "--addresses", addresses);
+        cluster = new DemoCluster(jvms, prefix, DemoNode.class, settings);
+        nodes = cluster.nodes();
     }
 
     List<JvmNode> nodes() {
-        return List.copyOf(nodes);
+        return nodes;
     }
 
     /** Starts all nodes, and returns the client. */
     RemoteClient start() {
-        nodes.forEach(JvmNode::begin);
-        List<String> options = new ArrayList<>(identity("demo"));
-        options.add("-Dmurmuration.bootstrap.storage=off");
-        client = MurmurationNode.start(NodeConfig.load(options.toArray(String[]::new)));
+        nodes.forEach(cluster::begin);
+        client = cluster.startClient();
         nodes.forEach(this::awaitStart);
-        return Murmuration.get(client.system()).client(Group.of("wallets", Wallet.machine()), () -> members);
+        return Murmuration.get(client.system()).client(Group.of("wallets", Wallet.machine()), cluster::members);
     }
 
     void kill(JvmNode node) {
@@ -90,8 +57,7 @@ final class Cluster implements AutoCloseable {
 
     /** Starts a killed node, which must not bootstrap another group if its directory is empty. */
     void restart(JvmNode node) {
-        awaitStart(node.options(temporaryDirectory, "-Dmurmuration.bootstrap-mode=never")
-                .begin());
+        awaitStart(cluster.begin(node, "-Dmurmuration.bootstrap-mode=never"));
     }
 
     private void awaitStart(JvmNode node) {
@@ -127,17 +93,16 @@ final class Cluster implements AutoCloseable {
 
     /** Returns the arguments of a {@code murmuration} command for the running nodes. */
     List<String> remoteCommand(String command, Duration timeout, String... more) {
-        String urls =
-                managementPorts.stream().map(port -> "http://127.0.0.1:" + port).collect(Collectors.joining(","));
-        List<String> arguments = new ArrayList<>(List.of(command, "--group", "wallets", "--url", urls));
-        arguments.addAll(List.of("--token-file", tokenFile.toString(), "--timeout", timeout.toSeconds() + "s"));
+        List<String> arguments = new ArrayList<>(cluster.command(command, "--group", "wallets"));
+        arguments.addAll(List.of("--timeout", timeout.toSeconds() + "s"));
         arguments.addAll(List.of(more));
         return arguments;
     }
 
     List<String> restoreCommand(Path backup, JvmNode node) {
         List<String> arguments = new ArrayList<>(List.of("restore", backup.toString(), "--node", node.name()));
-        arguments.addAll(List.of("--data-dir", node.folder().toString(), "--members", String.join(",", members)));
+        arguments.addAll(
+                List.of("--data-dir", node.folder().toString(), "--members", String.join(",", cluster.members())));
         return arguments;
     }
 

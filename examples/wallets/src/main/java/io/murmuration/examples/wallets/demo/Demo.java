@@ -1,6 +1,7 @@
 package io.murmuration.examples.wallets.demo;
 
 import io.murmuration.RemoteClient;
+import io.murmuration.examples.support.DemoRunner;
 import io.murmuration.examples.wallets.Wallet.TopUp;
 import io.murmuration.examples.wallets.Wallet.Wallets;
 import io.murmuration.testkit.jvm.JvmCluster;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /** Takes the wallets through a failover, a lost disk and a restore, and then checks every one of them. */
@@ -49,22 +49,12 @@ public final class Demo {
     /** {@return whether every check has passed} */
     public static boolean run(Options options) {
         System.getProperties().putIfAbsent("wallets.log-level", "ERROR"); // of the clients in this JVM
-        AtomicBoolean interrupted = new AtomicBoolean();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupted.set(true)));
-        // This kills its JVMs and deletes their files when it is closed, and on Ctrl-C.
-        try (JvmCluster jvms = JvmCluster.createIn(options.parent())) {
-            try {
-                new Demo(options, jvms).run();
-                System.out.println("\nOK: in both clusters, verify agrees and every wallet matches the model.");
-                return true;
-            } catch (IOException | RuntimeException failure) {
-                if (!interrupted.get()) {
-                    jvms.nodes().forEach(node -> System.err.println(node.output()));
-                    System.err.println("FAILED: " + Retries.cause(failure));
-                }
-                return false;
-            }
-        }
+        return DemoRunner.run(
+                options.parent(), failure -> Retries.cause(failure).toString(), jvms -> {
+                    new Demo(options, jvms).run();
+                    System.out.println("\nOK: in both clusters, verify agrees and every wallet matches the model.");
+                    return true;
+                });
     }
 
     private void run() throws IOException {

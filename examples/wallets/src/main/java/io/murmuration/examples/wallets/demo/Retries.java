@@ -1,7 +1,7 @@
 package io.murmuration.examples.wallets.demo;
 
-import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
+import io.murmuration.examples.support.Attempts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -46,9 +46,7 @@ final class Retries {
         if (failure instanceof OutcomeUnknownException && !(failure instanceof OutcomeUnknownException.ReplyLost)) {
             unknown.increment();
             return true;
-        } else if (failure instanceof NotAppliedException.Overloaded
-                || failure instanceof NotAppliedException.NoLeader
-                || failure instanceof NotAppliedException.SessionEnded) {
+        } else if (Attempts.isTransientRefusal(failure)) {
             refused.increment();
             return true;
         }

@@ -1,5 +1,7 @@
 package io.murmuration.examples.wallets.demo;
 
+import io.murmuration.examples.support.Attempts;
+import io.murmuration.examples.support.Progress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +14,7 @@ final class Steps {
     private static final long POLL_MILLIS = 100;
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final long startNanos = System.nanoTime();
+    private final Progress output = new Progress(7, Locale.ROOT);
     private final Duration timeout;
     private Runnable healthCheck = () -> {};
 
@@ -31,8 +33,7 @@ final class Steps {
     }
 
     void say(String format, Object... values) {
-        System.out.printf(
-                Locale.ROOT, "%7.1f s  %s%n", secondsSince(startNanos), String.format(Locale.ROOT, format, values));
+        output.say(String.format(Locale.ROOT, format, values));
     }
 
     /** Returns the seconds until the work has succeeded. */
@@ -55,7 +56,7 @@ final class Steps {
                 reported = System.nanoTime();
                 say("  %s: %s", step, progress.get());
             }
-            sleep(POLL_MILLIS);
+            Attempts.sleep(POLL_MILLIS);
         }
         return secondsSince(start);
     }
@@ -66,15 +67,6 @@ final class Steps {
             thread.setDaemon(true);
             thread.start();
         });
-    }
-
-    static void sleep(long millis) {
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("The demo was interrupted.", e);
-        }
     }
 
     private static double secondsSince(long nanos) {

@@ -2,6 +2,7 @@ package io.murmuration.examples.wallets.demo;
 
 import io.murmuration.GroupClient;
 import io.murmuration.NotAppliedException;
+import io.murmuration.examples.support.Attempts;
 import io.murmuration.examples.wallets.Wallet.Close;
 import io.murmuration.examples.wallets.Wallet.Hold;
 import io.murmuration.examples.wallets.Wallet.Insufficient;
@@ -83,7 +84,7 @@ final class Traffic {
                     .limit(ROUND)
                     .forEachOrdered(number -> round.add(next(number)));
             round.forEach(CompletableFuture::join);
-            Steps.sleep(pauseMillis);
+            Attempts.sleep(pauseMillis);
         }
     }
 
