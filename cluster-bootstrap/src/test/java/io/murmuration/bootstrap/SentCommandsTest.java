@@ -230,7 +230,7 @@ final class SentCommandsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aFoldThatThrowsDropsAResultButKeepsASentCommand(Layout layout) {
+    void aFoldThatThrowsBlocksItsKeyOnlyForASentCommand(Layout layout) {
         start(layout, boxes().rejectingOnException());
         assertThatThrownBy(() -> ask(new Garble("a", 0))).hasMessageContaining("Encoding would change it");
         ask(new Call("a", -1));

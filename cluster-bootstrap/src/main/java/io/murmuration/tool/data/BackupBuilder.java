@@ -12,7 +12,9 @@ import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Response;
@@ -182,6 +184,8 @@ final class BackupBuilder implements Item.Sink, Closeable {
             return awaited.owner().key();
         } else if (item instanceof Item.Key key && key.owner() != null) {
             return key.owner().key();
+        } else if (item instanceof Item.Timer timer && timer.key().startsWith(ManagedState.Timer.RESULT)) {
+            return reshards ? entityOfResult(timer) : null;
         } else if (item instanceof Item.Timer timer) {
             TimerKey parts = TimerKey.of(timer.key());
             return parts != null
@@ -196,6 +200,21 @@ final class BackupBuilder implements Item.Sink, Closeable {
                     : null;
         }
         return null;
+    }
+
+    /** Its key may be why the result was set aside. */
+    private String entityOfResult(Item.Timer timer) {
+        String problem = "its key is invalid";
+        try {
+            String key = application.kinds().apply(application.codec.decode(timer.command()));
+            if (key != null && Keys.isValid(key)) {
+                return key;
+            }
+        } catch (RuntimeException thrown) {
+            problem = thrown.toString();
+        }
+        throw CommandException.unusable("The entity of the timer " + Printable.quoted(timer.key()) + " is unknown ("
+                + Printable.of(problem) + "). Retry or discard that timer, and take the data again.");
     }
 
     private List<NewShard> targetsWithoutEntity(Item item) {

@@ -48,7 +48,7 @@ public final class EntryApplier {
      * @param answers collects the replies, or null if another node sends them
      */
     public void apply(PreparedEntry next, @Nullable Change change, @Nullable ReplyBatcher answers) {
-        counts.add(next, change != null);
+        counts.add(next, change != null, state.rules());
         if (change != null) {
             applyChange(next, change);
         }
@@ -179,7 +179,7 @@ public final class EntryApplier {
             state.managed().remove(completed.key(), effect);
             if (next.hold() != null) {
                 Timers timers = state.managed().timers;
-                String key = "//result/" + completed.key() + "/" + effect.id();
+                String key = ManagedState.Timer.RESULT + completed.key() + "/" + effect.id();
                 timers.schedule(key, next.time().elapsedMillis(), Objects.requireNonNull(completed.result()));
                 timers.hold(Objects.requireNonNull(timers.get(key)), next.hold());
             }

@@ -14,13 +14,13 @@ public final class EntryCounts {
     private long exceptions;
     private long dropped;
 
-    void add(PreparedEntry next, boolean folded) {
+    void add(PreparedEntry next, boolean folded, LevelRules rules) {
         Payload payload = next.payload();
         Reply.Aborted aborted = next.aborted();
         if (aborted != null && aborted.cause() == Reply.Aborted.Cause.FOLD_THREW) {
             exceptions++;
-            dropped += payload instanceof Payload.Proposed ? 0 : 1;
-        } else if (next.hold() instanceof ManagedState.SetAside) {
+            dropped += payload instanceof Payload.Proposed || !rules.keepsWork() ? 0 : 1;
+        } else if (next.hold() instanceof ManagedState.SetAside && rules.keepsWork()) {
             exceptions++;
         }
         ManagedState.Timer timer = next.timer();
@@ -57,7 +57,7 @@ public final class EntryCounts {
         return exceptions;
     }
 
-    /** The timers and results among them that are lost. */
+    /** The timers and results among them that are lost, because too many were set aside. */
     public long dropped() {
         return dropped;
     }

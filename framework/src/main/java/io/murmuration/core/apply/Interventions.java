@@ -61,6 +61,9 @@ final class Interventions {
             timers.cancel(timer.key());
         } else if (timer.hold() instanceof ManagedState.SetAside) {
             timers.hold(timer, null);
+        } else if (timer.hold() instanceof ManagedState.Parked parked
+                && ManagedState.Parked.causeOf(parked.queue()) != null) {
+            return new Reply.Declined("The timer is parked. It fires when what it waits for is available.");
         } else {
             return new Reply.Declined(
                     timer.hold() == null

@@ -100,6 +100,9 @@ public record ManagedState(
             long sequence,
             Encoded command,
             @Nullable Hold hold) {
+        /** Begins the key of a timer that holds the result of an effect, and is stored. */
+        public static final String RESULT = "//result/";
+
         /** Creates a timer that fires when it is due. */
         public Timer(String key, long dueMillis, long sequence, Encoded command) {
             this(key, dueMillis, sequence, command, null);

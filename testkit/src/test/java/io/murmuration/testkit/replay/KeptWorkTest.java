@@ -30,6 +30,7 @@ final class KeptWorkTest {
         leader.run("b", "emit q > add 100");
         assertThat(leader.valueOf("b")).isEqualTo(100);
 
+        leader.fillHeap(0); // lowers the bound below what is kept
         leader.intervene(Intervention.Kind.RETRY_TIMERS, "");
         leader.elect();
         int entries = leader.log.entries.size();
@@ -109,6 +110,15 @@ final class KeptWorkTest {
         leader.pass(5_000);
         assertThat(leader.valueOf("b")).isEqualTo(50);
         assertThat(leader.valueOf("c")).as("the timer with another cause").isZero();
+    }
+
+    @Test
+    void aTimerThatAwaitsAnIndexLeavesTheWholeBacklogToCallers() {
+        LeaderScript leader = leader(Trait.TABLES);
+        leader.run("b", "put p", "timer t 0 > texts", "stall 19", "add 1, emit other");
+
+        assertThat(leader.replica.pending().timers()).hasSize(1);
+        assertThat(leader.valueOf("b")).isEqualTo(1);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.IndexNotReady;
@@ -134,7 +135,14 @@ final class Admission {
 
     RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {
         RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
-        boolean bounded = outcome == RefusalOutcome.SET_ASIDE && refusal.cause().isBounded();
+        boolean bounded =
+                outcome == RefusalOutcome.SET_ASIDE && refusal.cause().isBounded() && !isOfFramework(next.timer());
         return bounded && !growth.maySetAside(state) ? RefusalOutcome.DROPPED : outcome;
+    }
+
+    /** Such a timer is a result that was already kept, a migration or maintenance, so it is never dropped. */
+    private boolean isOfFramework(ManagedState.@Nullable Timer timer) {
+        return timer != null
+                && timer.key().startsWith(blueprint.machine().options().entities() ? "//" : ManagedState.Timer.RESULT);
     }
 }

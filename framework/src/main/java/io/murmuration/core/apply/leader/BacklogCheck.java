@@ -100,8 +100,14 @@ final class BacklogCheck {
             return String.format(
                     Locale.ROOT, "%,d timers wait to emit with the key \"%s\".", timers.countIn(queue), queue);
         }
-        return effects().isNearlyFull(limit)
-                ? String.format(Locale.ROOT, "%,d timers wait for the last tenth of the backlog.", timers.parkedCount())
+        int waiting = effects().isNearlyFull(limit)
+                ? timers.parkedCount()
+                        - timers.awaitingQueues().stream()
+                                .mapToInt(timers::countIn)
+                                .sum()
+                : 0;
+        return waiting > 0
+                ? String.format(Locale.ROOT, "%,d timers wait for the last tenth of the backlog.", waiting)
                 : null;
     }
 

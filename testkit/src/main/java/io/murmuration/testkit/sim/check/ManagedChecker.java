@@ -221,11 +221,12 @@ public final class ManagedChecker {
         return timer == null ? Long.MAX_VALUE : timer.dueMillis();
     }
 
-    /** Counts the timers that are set aside, and that the last release should be able to apply. */
-    public long setAside(SimNode node) {
+    /** Counts the timers that are set aside, with or without those whose folds have failed. */
+    public long setAside(SimNode node, boolean withFailed) {
         ManagedLog log = Objects.requireNonNull(logOf(node));
         return log.model.timers().stream()
-                .filter(timer -> ManagedModel.OPERATOR.equals(timer.waitsFor()) && !log.isUnfixed(timer))
+                .filter(timer ->
+                        ManagedModel.OPERATOR.equals(timer.waitsFor()) && (withFailed || !log.hasFailed(timer)))
                 .count();
     }
 

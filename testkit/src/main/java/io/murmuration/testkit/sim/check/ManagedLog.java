@@ -21,6 +21,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityState;
@@ -67,7 +68,7 @@ final class ManagedLog {
     private final Map<UUID, Effect> emitted = new HashMap<>();
     private final Map<UUID, EntryId> completed = new HashMap<>();
     private final Set<EntryId> discards = new HashSet<>();
-    private final Set<Object> unfixed = new HashSet<>();
+    private final Set<Object> failed = new HashSet<>();
 
     /** By queue, from when the leader may again try a timer whose cause has not ended. */
     private final Map<String, Long> nextProbes = new HashMap<>();
@@ -387,15 +388,14 @@ final class ManagedLog {
 
     private void noteFailure(Entry entry, Timer timer) {
         tally.count(Counted.EXCEPTION);
-        Meta meta = time.meta(entry.index(), entry.term(), id, model.version);
-        if (throwsIn(group.releases().get(group.releases().size() - 1), state, (Command<?>) timer.command(), meta)) {
-            unfixed.add(timer.command());
+        if (throwsInAny(entry, (Command<?>) timer.command())) {
+            failed.add(timer.command());
         }
     }
 
-    /** Whether even the last release threw for a timer when it was set aside, so that a retry need not help. */
-    boolean isUnfixed(Timer timer) {
-        return unfixed.contains(timer.command());
+    /** Whether a timer was set aside where a release throws for it, which may also follow a retry. */
+    boolean hasFailed(Timer timer) {
+        return failed.contains(timer.command());
     }
 
     private boolean keepsWork() {
@@ -602,7 +602,7 @@ final class ManagedLog {
                 return true;
             }
         }
-        return false;
+        return keepsWork() && InvalidKeys.isRefusal(result);
     }
 
     private static void require(boolean holds, Invariant invariant, Supplier<String> otherwise) {

@@ -146,9 +146,9 @@ final class RecoveryChecker {
     /** The last release reads all timers. */
     private void retryTimers() {
         SimNode node = awaitHealthy().get(0);
-        if (simulation.managed() && group.checker().managed().setAside(node) > 0) {
+        if (simulation.managed() && group.checker().managed().setAside(node, true) > 0) {
             group.clients().retryTimers(node);
-            await(() -> group.checker().managed().setAside(node) == 0, "timers stay set aside after a retry");
+            await(() -> group.checker().managed().setAside(node, false) == 0, "timers stay set aside after a retry");
             await(() -> group.clients().open() == 0, "calls are still in flight");
         }
     }
