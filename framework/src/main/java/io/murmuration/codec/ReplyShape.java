@@ -10,7 +10,7 @@ import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.codec.cbor.Manifest;
 import io.murmuration.codec.cbor.ReleasedRecords;
 import io.murmuration.codec.cbor.SealedTypes;
-import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.hash.Digest;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.murmuration.data;
 
 import io.murmuration.PurgeResult;
-import io.murmuration.core.model.Holders;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.admin.Holders;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

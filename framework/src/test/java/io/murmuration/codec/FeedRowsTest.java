@@ -16,7 +16,7 @@ import io.murmuration.core.apply.feed.Projections;
 import io.murmuration.core.apply.feed.StateScan;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -104,7 +104,7 @@ final class FeedRowsTest {
     void theLoggedChangeOfAProjectionNeverChanges() {
         String change = Projections.Change.REBUILD.of(ProjectionRecord.absent("p"));
 
-        assertThat(new Intervention(Intervention.Kind.PROJECTION, change)
+        assertThat(new SystemCommand(SystemCommand.Kind.PROJECTION, change)
                         .encoded()
                         .bytes())
                 .asString(UTF_8)
@@ -113,7 +113,7 @@ final class FeedRowsTest {
 
     @Test
     void membersAnnounceTheirFeed() {
-        assertThat(codec.types()).contains(Intervention.FEED_TYPE);
+        assertThat(codec.types()).contains(SystemCommand.FEED_TYPE);
     }
 
     @Test

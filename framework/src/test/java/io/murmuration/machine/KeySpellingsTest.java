@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.machine.internal.CombinedKeys;
 import java.util.HexFormat;
 import java.util.List;

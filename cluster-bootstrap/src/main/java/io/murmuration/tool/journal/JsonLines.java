@@ -5,11 +5,11 @@ import static io.murmuration.tool.cli.Output.object;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.text.Printable;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -86,7 +86,7 @@ record JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) implement
     }
 
     private void putProposed(ObjectNode line, Payload.Proposed proposed) {
-        Intervention intervention = Intervention.of(proposed.command());
+        SystemCommand intervention = SystemCommand.of(proposed.command());
         line.put("type", intervention == null ? "command" : "intervention");
         line.put("session", proposed.session());
         line.put("serial", proposed.sequence());

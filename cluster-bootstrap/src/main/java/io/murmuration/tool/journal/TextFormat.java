@@ -3,7 +3,6 @@ package io.murmuration.tool.journal;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.StoreRecord;
@@ -14,6 +13,7 @@ import io.murmuration.core.model.StoreRecord.Founded;
 import io.murmuration.core.model.StoreRecord.PrefixDropped;
 import io.murmuration.core.model.StoreRecord.Prepared;
 import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
+import io.murmuration.core.model.request.SystemCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -39,7 +39,7 @@ final class TextFormat {
         return peers.isEmpty() ? "none" : peers.stream().map(Peer::toString).collect(Collectors.joining(" "));
     }
 
-    static String of(Intervention.Kind kind) {
+    static String of(SystemCommand.Kind kind) {
         return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

@@ -2,11 +2,11 @@ package io.murmuration.tool.journal;
 
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.text.Printable;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -25,7 +25,7 @@ record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.S
 
     private String words(Payload payload) {
         if (payload instanceof Payload.Proposed proposed) {
-            Intervention intervention = Intervention.of(proposed.command());
+            SystemCommand intervention = SystemCommand.of(proposed.command());
             if (intervention != null) {
                 return "intervention  session " + proposed.session() + " serial " + proposed.sequence() + "  "
                         + TextFormat.of(intervention.kind())

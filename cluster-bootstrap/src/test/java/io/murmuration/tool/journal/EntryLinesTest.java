@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SystemCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -18,8 +18,8 @@ final class EntryLinesTest {
             new Payload.Resume("a\nb"),
             new Payload.Held(new Payload.Resume("a"), new ManagedState.Parked("b")),
             new Payload.Held(new Payload.Tick(), new ManagedState.SetAside("no\u009bfold")),
-            new Payload.Proposed(7, 2, 1, new Intervention(Intervention.Kind.DISCARD_TIMER, "a b").encoded()),
-            new Payload.Proposed(7, 3, 1, new Intervention(Intervention.Kind.RETRY_TIMERS, "").encoded()));
+            new Payload.Proposed(7, 2, 1, new SystemCommand(SystemCommand.Kind.DISCARD_TIMER, "a b").encoded()),
+            new Payload.Proposed(7, 3, 1, new SystemCommand(SystemCommand.Kind.RETRY_TIMERS, "").encoded()));
 
     @Test
     void printsHeldTimersAndInterventions() {

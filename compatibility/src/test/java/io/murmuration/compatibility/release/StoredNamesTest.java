@@ -3,7 +3,7 @@ package io.murmuration.compatibility.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -113,7 +113,7 @@ final class StoredNamesTest {
                 .filter(file -> getClass().getResource("/" + file) == null)
                 .filter(file -> Files.notExists(starter.resolve(file)));
         assertThat(missing).isEmpty();
-        assertThat(namesIn(Files.readString(PINNED))).contains(Intervention.FEED_TYPE);
+        assertThat(namesIn(Files.readString(PINNED))).contains(SystemCommand.FEED_TYPE);
     }
 
     private static Stream<String> namesIn(String text) {

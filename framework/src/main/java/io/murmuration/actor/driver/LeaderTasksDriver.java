@@ -5,8 +5,8 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.apply.AppliedState;
-import io.murmuration.core.apply.DataRoom;
 import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.leader.DryRunCopy;
@@ -57,7 +57,7 @@ final class LeaderTasksDriver implements LeaderPort {
             WakeTimer timer,
             Executor background,
             @Nullable EffectRunner effects,
-            DataRoom room) {
+            HeapQuota room) {
         this.replica = replica;
         this.core = core;
         this.host = host;

@@ -27,14 +27,14 @@ public final class LogDriver {
     private final ReplySender replies;
     private final Port port;
     private final WakeTimer timer;
-    private final MemoryBudget budget;
-    private final MemoryBudget.Part memory;
+    private final EvictionShares budget;
+    private final EvictionShares.Part memory;
     private final LogDiskBudget.Part disk;
     private PeerNotices notices = PeerNotices.NONE;
 
     /** Takes a part of the node's memory and disk budgets until {@link #stop}. */
     public LogDriver(
-            ReplicaId replica, ReplicatedLog core, MemoryBudget budget, LogDiskBudget diskBudget, ReplicaHost host) {
+            ReplicaId replica, ReplicatedLog core, EvictionShares budget, LogDiskBudget diskBudget, ReplicaHost host) {
         this.replica = replica;
         this.core = core;
         this.host = host;
@@ -57,7 +57,7 @@ public final class LogDriver {
             perform(core.shareDisk(disk.routineShare(), disk.limit(), now));
         }
         long share = memory.adjust(core.chargedBytes());
-        if (share != MemoryBudget.UNCHANGED) {
+        if (share != EvictionShares.UNCHANGED) {
             perform(core.share(share, budget.isFull(), host.nanos()));
             memory.count(core.chargedBytes());
         }

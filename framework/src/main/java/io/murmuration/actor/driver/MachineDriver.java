@@ -70,7 +70,7 @@ public final class MachineDriver implements Port {
     public MachineDriver(
             ReplicaId replica,
             Machine<?> core,
-            MemoryBudget budget,
+            EvictionShares budget,
             EntityScans scans,
             ReplicaHost host,
             Executor background,
@@ -88,7 +88,7 @@ public final class MachineDriver implements Port {
     public MachineDriver(
             ReplicaId replica,
             Machine<?> core,
-            MemoryBudget budget,
+            EvictionShares budget,
             EntityScans scans,
             ReplicaHost host,
             Executor background,

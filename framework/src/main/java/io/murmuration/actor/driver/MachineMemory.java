@@ -7,9 +7,9 @@ import io.murmuration.actor.memory.MemoryView;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
-import io.murmuration.core.apply.DataRoom;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.HeapData;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Counts what a {@link Machine} holds against its node's budget, and keeps it within its shares. Not thread-safe. */
-final class MachineMemory implements DataRoom {
+final class MachineMemory implements HeapQuota {
 
     /** The part of the heap that a replica leaves to the others, by stopping. */
     private static final int SPARE_PERCENT = 10;
@@ -37,15 +37,15 @@ final class MachineMemory implements DataRoom {
     private final Machine<?> core;
     private final ReplicaHost host;
     private final NodeMemory node;
-    private final MemoryBudget.Part watches;
-    private final MemoryBudget.Part replies;
-    private final MemoryBudget.@Nullable Part table;
+    private final EvictionShares.Part watches;
+    private final EvictionShares.Part replies;
+    private final EvictionShares.@Nullable Part table;
     private final MemoryPool pool;
     private final MemoryPool.Account data;
     private boolean dryRuns;
     private long measuredBytes;
 
-    MachineMemory(Machine<?> core, MemoryBudget budget, ReplicaHost host, Runnable wake) {
+    MachineMemory(Machine<?> core, EvictionShares budget, ReplicaHost host, Runnable wake) {
         MachineOptions options = core.blueprint().machine().options();
         this.core = core;
         this.host = host;
@@ -66,7 +66,7 @@ final class MachineMemory implements DataRoom {
      * @throws TableFailed if the data has outgrown the heap
      */
     List<Effect> adjust(AppliedState<?> latest) {
-        if (watches.adjust(core.watches().bytes()) != MemoryBudget.UNCHANGED) {
+        if (watches.adjust(core.watches().bytes()) != EvictionShares.UNCHANGED) {
             core.watches().keep(watches.share());
             watches.count(core.watches().bytes());
         }
@@ -85,7 +85,7 @@ final class MachineMemory implements DataRoom {
             return List.of();
         }
         long bytes = rows.heapBytes() + core.appliedState().kept().bytes();
-        return table.adjust(bytes) == MemoryBudget.UNCHANGED ? List.of() : core.shrinkTable();
+        return table.adjust(bytes) == EvictionShares.UNCHANGED ? List.of() : core.shrinkTable();
     }
 
     private void countData(AppliedState<?> latest) {

@@ -31,7 +31,7 @@ final class StateHashSchedule {
     private final Machine<?> core;
     private final ResultTracker results;
     private final ReplicaHost host;
-    private final MemoryBudget node;
+    private final EvictionShares node;
     private final Executor background;
     private final BooleanSupplier stopped;
 
@@ -48,7 +48,7 @@ final class StateHashSchedule {
             Machine<?> core,
             ResultTracker results,
             ReplicaHost host,
-            MemoryBudget node,
+            EvictionShares node,
             Executor background,
             BooleanSupplier stopped) {
         this.core = core;

@@ -1,10 +1,10 @@
 package io.murmuration.actor.format;
 
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.ControlReply;
-import io.murmuration.core.model.Ticket;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
+import io.murmuration.core.model.admin.Ticket;
 
 /** The binary formats of admin requests and their results. */
 final class AdminFormats {

@@ -2,7 +2,7 @@ package io.murmuration.actor.format;
 
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.ManagedState.Effect;
-import io.murmuration.core.model.RowCounters;
+import io.murmuration.core.model.table.RowCounters;
 import io.murmuration.machine.Keys;
 import java.util.ArrayList;
 import java.util.List;

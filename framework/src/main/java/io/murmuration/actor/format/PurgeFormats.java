@@ -1,9 +1,9 @@
 package io.murmuration.actor.format;
 
-import io.murmuration.core.model.Holders;
 import io.murmuration.core.model.MachineRpc.PurgeReport;
 import io.murmuration.core.model.MachineRpc.PurgeWanted;
 import io.murmuration.core.model.Rpc;
+import io.murmuration.core.model.admin.Holders;
 import java.util.List;
 
 /** The binary formats of the messages of a purge. */

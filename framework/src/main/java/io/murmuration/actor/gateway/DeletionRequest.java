@@ -2,8 +2,8 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.DeclinedException;
 import io.murmuration.GroupSettings;
-import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

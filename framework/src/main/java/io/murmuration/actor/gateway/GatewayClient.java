@@ -7,7 +7,7 @@ import io.murmuration.actor.GatewayMessage;
 import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.entities.RowCodec;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.data.DataAccess;
 import io.murmuration.data.EntityQuery;
 import io.murmuration.data.Purge;
@@ -220,7 +220,7 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
 
     @Override
     public CompletionStage<Void> changeProjection(int shard, String change, Duration timeout) {
-        return submitter.submit(new Intervention(Intervention.Kind.PROJECTION, change), timeout);
+        return submitter.submit(new SystemCommand(SystemCommand.Kind.PROJECTION, change), timeout);
     }
 
     @Override

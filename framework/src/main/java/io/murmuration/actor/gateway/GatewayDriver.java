@@ -36,7 +36,7 @@ import io.murmuration.core.client.Request;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.request.KeyedCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

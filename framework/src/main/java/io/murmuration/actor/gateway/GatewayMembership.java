@@ -2,7 +2,7 @@ package io.murmuration.actor.gateway;
 
 import io.murmuration.MembersView;
 import io.murmuration.Membership;
-import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.admin.AdminRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

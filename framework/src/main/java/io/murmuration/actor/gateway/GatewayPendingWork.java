@@ -7,9 +7,9 @@ import io.murmuration.actor.MachineMessage.Pending;
 import io.murmuration.actor.gateway.PendingPages.Position;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.rows.RowPage;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.Intervention.Kind;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.core.model.request.SystemCommand.Kind;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -86,7 +86,7 @@ record GatewayPendingWork(
     private CompletionStage<Void> change(Kind kind, String target, Duration timeout) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         var unused = submitter
-                .intervene(new Intervention(kind, target), timeout)
+                .intervene(new SystemCommand(kind, target), timeout)
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         var ignored = catchUp.apply(CATCH_UP).whenComplete((read, late) -> result.complete(null));

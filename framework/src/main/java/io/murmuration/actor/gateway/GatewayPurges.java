@@ -12,12 +12,12 @@ import io.murmuration.core.client.Failure;
 import io.murmuration.core.client.PurgeCollector;
 import io.murmuration.core.client.Request;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.Holders;
-import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.MachineRpc.PurgeReport;
 import io.murmuration.core.model.MachineRpc.PurgeWanted;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Rpc;
+import io.murmuration.core.model.admin.Holders;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.data.Purge;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the purges that were started on this node, and passes on the requests of all. Used on the Gateway's thread. */
 final class GatewayPurges {
     private static final int RUNNING_MAX = 4;
-    private static final Encoded ENTRY = new Intervention(Intervention.Kind.PURGE, "").encoded();
+    private static final Encoded ENTRY = new SystemCommand(SystemCommand.Kind.PURGE, "").encoded();
 
     /** The Gateway. */
     interface Owner {

@@ -6,7 +6,7 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.apply.entities.RowCodec;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encodings;
-import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.ValueCodec;

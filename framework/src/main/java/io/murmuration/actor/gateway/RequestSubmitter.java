@@ -16,13 +16,13 @@ import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.InternalQuery;
 import io.murmuration.core.apply.KeyLookup;
-import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
@@ -165,12 +165,12 @@ public final class RequestSubmitter {
         return active ? sent : explained(sent, " An idempotency key also needs feature level 3" + WHEN_ACTIVE);
     }
 
-    CompletionStage<Void> submit(Intervention intervention, Duration timeout) {
+    CompletionStage<Void> submit(SystemCommand intervention, Duration timeout) {
         long now = port.nanos();
         return tell(new GatewayMessage.Ask(intervention.encoded(), now, now + nanos(timeout), new PendingResult()));
     }
 
-    CompletionStage<Void> intervene(Intervention intervention, Duration timeout) {
+    CompletionStage<Void> intervene(SystemCommand intervention, Duration timeout) {
         return explained(
                 submit(intervention, timeout),
                 " Retrying or discarding needs feature level 5, which is active once all members run 0.3.0 or later and"
@@ -369,7 +369,7 @@ public final class RequestSubmitter {
     }
 
     private static boolean isIntervention(GatewayMessage.Asked asked) {
-        return asked instanceof GatewayMessage.Ask ask && Intervention.of(ask.command()) != null;
+        return asked instanceof GatewayMessage.Ask ask && SystemCommand.of(ask.command()) != null;
     }
 
     /** Returns null for an admin request or a wait, which are not recorded. */

@@ -6,7 +6,7 @@ import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.request.KeyedCommand;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,20 +1,20 @@
 package io.murmuration.actor.replica;
 
-import io.murmuration.actor.driver.MemoryBudget;
+import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.memory.MemoryExtension;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
-/** Holds the {@link MemoryBudget} that all groups of an ActorSystem share. */
+/** Holds the {@link EvictionShares} that all groups of an ActorSystem share. */
 public final class NodeMemoryBudget implements Extension {
-    private final MemoryBudget budget;
+    private final EvictionShares budget;
 
     private NodeMemoryBudget(ActorSystem<?> system) {
-        budget = new MemoryBudget(MemoryExtension.of(system), System::nanoTime);
+        budget = new EvictionShares(MemoryExtension.of(system), System::nanoTime);
     }
 
-    public static MemoryBudget of(ActorSystem<?> system) {
+    public static EvictionShares of(ActorSystem<?> system) {
         return system.registerExtension(Id.INSTANCE).budget;
     }
 

@@ -1,7 +1,7 @@
 package io.murmuration.actor.replica;
 
 import io.murmuration.GroupSettings;
-import io.murmuration.actor.driver.MemoryBudget;
+import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.transport.OutboundRoutes;
@@ -21,7 +21,7 @@ public record ReplicaContext(
         Peer self,
         GroupSettings settings,
         Recovered recovered,
-        MemoryBudget memory,
+        EvictionShares memory,
         OutboundRoutes routes,
         GroupRecorder recorder) {
     /** For a replica without metrics. */
@@ -31,7 +31,7 @@ public record ReplicaContext(
             Peer self,
             GroupSettings settings,
             Recovered recovered,
-            MemoryBudget memory,
+            EvictionShares memory,
             OutboundRoutes routes) {
         this(group, id, self, settings, recovered, memory, routes, GroupRecorder.disabled());
     }

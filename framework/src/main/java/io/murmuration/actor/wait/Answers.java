@@ -2,9 +2,9 @@ package io.murmuration.actor.wait;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.core.apply.ReadContext;
-import io.murmuration.core.model.AnswerVersion;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.request.AnswerVersion;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.wait.Answer;
 import io.murmuration.core.wait.QueryReader;

@@ -3,7 +3,7 @@ package io.murmuration.codec.cbor;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.hash.Digest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;

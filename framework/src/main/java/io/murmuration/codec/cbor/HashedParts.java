@@ -16,7 +16,7 @@ import com.fasterxml.jackson.databind.ser.std.JsonValueSerializer;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.RoundTrip;
-import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.hash.Digest;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -7,11 +7,11 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ClientRpc.Reply.Aborted.Cause;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.InvariantViolation;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -135,12 +135,12 @@ public final class EntryApplier {
         if (keyed != null && next.usedKey() != null) {
             return keys.answer(next, proposed.sequence(), keyed, next.usedKey());
         }
-        Intervention intervention = Intervention.of(proposed.command());
+        SystemCommand intervention = SystemCommand.of(proposed.command());
         Reply reply;
         if (change != null) {
             reply = change.result().reply();
         } else if (intervention != null) {
-            reply = Interventions.apply(intervention, state, next);
+            reply = SystemCommands.apply(intervention, state, next);
             chain.add(next, Kind.carriedOut(reply), 0);
         } else {
             reply = Objects.requireNonNull(next.aborted());

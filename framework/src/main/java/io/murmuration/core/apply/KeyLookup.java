@@ -4,8 +4,8 @@ import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.request.KeyedCommand;
 
 /**
  * Finds a key under its other spellings, while the log cannot hold them. The result is the command's outcome, or has

@@ -5,8 +5,8 @@ import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.request.KeyedCommand;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 

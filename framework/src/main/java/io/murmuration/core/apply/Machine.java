@@ -415,8 +415,9 @@ public final class Machine<S> {
         if (table == null || disk == null) {
             return;
         }
-        // It decodes no entities, so it needs no large turn.
-        table.holds(1);
+        // Until the node has seen a row, it assumes huge ones and runs one fold at a time.
+        // Report a tiny row to end that.
+        table.awaitDecodeMemory(1);
         if (!trigger.isRunning() && table.changesBytes() >= disk.changesBytesMax()) {
             disk.write(table);
             appliedState.trimTable();

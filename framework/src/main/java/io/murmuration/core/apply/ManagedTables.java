@@ -14,7 +14,7 @@ import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
-import io.murmuration.core.model.RowCounters;
+import io.murmuration.core.model.table.RowCounters;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.Carrier;

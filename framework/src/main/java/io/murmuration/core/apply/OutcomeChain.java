@@ -1,6 +1,6 @@
 package io.murmuration.core.apply;
 
-import static io.murmuration.core.model.QuickHash.mix;
+import static io.murmuration.core.model.hash.QuickHash.mix;
 
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.EntryId;

@@ -5,10 +5,10 @@ import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +51,8 @@ public record PreparedEntry(
             ClientRpc.Outcome answered = state.sessions().answered(proposed);
             KeyedCommand keyed = answered == null ? KeyedCommand.of(proposed.command()) : null;
             ManagedState.Key used = keyed == null ? null : managed.keys.firstOf(keyed.spellings());
-            boolean folds = admitted && answered == null && used == null && Intervention.of(proposed.command()) == null;
+            boolean folds =
+                    admitted && answered == null && used == null && SystemCommand.of(proposed.command()) == null;
             Encoded command = keyed == null ? proposed.command() : keyed.command();
             return new PreparedEntry(entry, now, payload, folds ? command : null, answered, keyed, used, null, null);
         }

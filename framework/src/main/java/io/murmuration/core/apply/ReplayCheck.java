@@ -1,9 +1,9 @@
 package io.murmuration.core.apply;
 
-import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.StoreRecord.ResultsNoted;
 import io.murmuration.core.model.StoreRecord.StateNoted;
-import io.murmuration.core.model.ValueDigests;
+import io.murmuration.core.model.hash.ValueDigests;
+import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.spi.Relayed;

@@ -1,10 +1,10 @@
 package io.murmuration.core.apply;
 
-import static io.murmuration.core.model.QuickHash.mix;
+import static io.murmuration.core.model.hash.QuickHash.mix;
 
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.StoreRecord.ResultsNoted;
-import io.murmuration.core.model.ValueDigests;
+import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.internal.CellKeys;

@@ -2,10 +2,10 @@ package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.StoreRecord.ResultsNoted;
 import io.murmuration.core.model.StoreRecord.StateNoted;
-import io.murmuration.core.model.ValueDigests;
+import io.murmuration.core.model.hash.ValueDigests;
+import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.Applied;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.murmuration.core.client;
 
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
-import io.murmuration.core.model.Ticket;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
+import io.murmuration.core.model.admin.Ticket;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.Iterator;

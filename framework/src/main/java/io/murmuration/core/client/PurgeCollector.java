@@ -1,9 +1,9 @@
 package io.murmuration.core.client;
 
-import io.murmuration.core.model.Holders;
 import io.murmuration.core.model.MachineRpc.PurgeReport;
 import io.murmuration.core.model.MachineRpc.PurgeWanted;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.admin.Holders;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

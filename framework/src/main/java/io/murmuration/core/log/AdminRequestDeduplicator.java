@@ -1,10 +1,10 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.ControlReply;
 import io.murmuration.core.model.OrderId;
-import io.murmuration.core.model.Ticket;
+import io.murmuration.core.model.admin.AdminResponse;
+import io.murmuration.core.model.admin.Ticket;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.OrderId;
+import io.murmuration.core.model.admin.AdminResponse;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;

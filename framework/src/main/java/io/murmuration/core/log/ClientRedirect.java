@@ -1,6 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.Open;
@@ -8,6 +7,7 @@ import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.ReadIndex;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.admin.AdminResponse;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Proposal;
@@ -18,8 +16,6 @@ import io.murmuration.core.model.Epoch;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.HandOverStep;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.LogRpc.Matched;
 import io.murmuration.core.model.LogRpc.Mismatched;
@@ -30,6 +26,10 @@ import io.murmuration.core.model.Payload.MembersSet;
 import io.murmuration.core.model.Payload.NoOp;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.time.Pipeline;
 import java.util.ArrayList;
@@ -183,7 +183,7 @@ final class Leader {
     }
 
     private boolean isActive(Encoded command) {
-        Intervention intervention = Intervention.of(command);
+        SystemCommand intervention = SystemCommand.of(command);
         if (intervention != null) {
             return state.members().featureLevel() >= intervention.featureLevel();
         }
@@ -203,12 +203,12 @@ final class Leader {
     }
 
     private boolean isKnown(Encoded command, long now) {
-        Intervention intervention = Intervention.of(command);
+        SystemCommand intervention = SystemCommand.of(command);
         return intervention == null
                 ? isDecodable(KeyedCommand.commandOf(command), now)
-                : intervention.kind() != Intervention.Kind.PROJECTION
+                : intervention.kind() != SystemCommand.Kind.PROJECTION
                         || versions.know(
-                                state.members(), Intervention.FEED_TYPE, peer -> replication.answers(peer, now));
+                                state.members(), SystemCommand.FEED_TYPE, peer -> replication.answers(peer, now));
     }
 
     private boolean isDecodable(Encoded command, long now) {

@@ -1,16 +1,16 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminResponse;
-import io.murmuration.core.model.AdminResponse.Completed;
-import io.murmuration.core.model.AdminResponse.Declined;
-import io.murmuration.core.model.AdminResponse.InProgress;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
+import io.murmuration.core.model.admin.AdminResponse.Completed;
+import io.murmuration.core.model.admin.AdminResponse.Declined;
+import io.murmuration.core.model.admin.AdminResponse.InProgress;
 import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.OptionalInt;

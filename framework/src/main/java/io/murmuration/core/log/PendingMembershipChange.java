@@ -1,10 +1,10 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.AdminRequest.ReplaceMember;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.RestorePoint;
+import io.murmuration.core.model.admin.AdminRequest.ReplaceMember;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminRequest.AddMembers;
-import io.murmuration.core.model.AdminRequest.RemoveMembers;
-import io.murmuration.core.model.AdminRequest.ReplaceMember;
-import io.murmuration.core.model.AdminRequest.SetMembers;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminRequest.AddMembers;
+import io.murmuration.core.model.admin.AdminRequest.RemoveMembers;
+import io.murmuration.core.model.admin.AdminRequest.ReplaceMember;
+import io.murmuration.core.model.admin.AdminRequest.SetMembers;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;

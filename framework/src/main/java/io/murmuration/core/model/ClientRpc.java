@@ -1,5 +1,8 @@
 package io.murmuration.core.model;
 
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
+import io.murmuration.core.model.admin.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.murmuration.core.model;
 
+import io.murmuration.core.model.hash.Digest;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

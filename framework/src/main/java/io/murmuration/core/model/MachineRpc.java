@@ -1,5 +1,6 @@
 package io.murmuration.core.model;
 
+import io.murmuration.core.model.admin.Holders;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

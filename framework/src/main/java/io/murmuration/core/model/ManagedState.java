@@ -1,6 +1,8 @@
 package io.murmuration.core.model;
 
 import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.hash.Digest;
+import io.murmuration.core.model.table.RowCounters;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;

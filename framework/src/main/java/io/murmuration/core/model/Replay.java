@@ -7,6 +7,7 @@ import io.murmuration.core.model.StoreRecord.Founded;
 import io.murmuration.core.model.StoreRecord.PrefixDropped;
 import io.murmuration.core.model.StoreRecord.Prepared;
 import io.murmuration.core.model.StoreRecord.SnapshotInstalled;
+import io.murmuration.core.model.storage.NotedResults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

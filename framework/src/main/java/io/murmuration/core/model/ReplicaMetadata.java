@@ -1,5 +1,6 @@
 package io.murmuration.core.model;
 
+import io.murmuration.core.model.storage.NotedResults;
 import org.jspecify.annotations.Nullable;
 
 /**

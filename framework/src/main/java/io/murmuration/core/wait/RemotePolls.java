@@ -1,6 +1,6 @@
 package io.murmuration.core.wait;
 
-import io.murmuration.core.model.WaitQuery;
+import io.murmuration.core.model.request.WaitQuery;
 import io.murmuration.core.model.time.Deadline;
 import java.util.Collection;
 import java.util.HashMap;

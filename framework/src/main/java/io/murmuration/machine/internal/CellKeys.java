@@ -1,5 +1,8 @@
 package io.murmuration.machine.internal;
 
+import static io.murmuration.machine.internal.KeyPrefixes.CELL;
+import static io.murmuration.machine.internal.KeyPrefixes.NO_ENTITY;
+import static io.murmuration.machine.internal.KeyPrefixes.OTHER_KIND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
@@ -14,8 +17,6 @@ import java.util.List;
  * order.
  */
 public final class CellKeys {
-    private static final byte OTHER_KIND = (byte) 0xFE;
-    private static final byte NO_ENTITY = (byte) 0xFF;
     private static final int SPACE_BYTES = 3;
 
     /** The value of a cell whose key says everything. */
@@ -23,33 +24,23 @@ public final class CellKeys {
 
     /** What a cell is for. Only rows hold the application's values; the others hold ASCII text. */
     enum Space {
-        /** Table, entity, generation and row key, to a row. */
-        ROW(1),
-        /** The name of a {@link Relation}, to its {@link Catalog}. */
-        CATALOG(2),
-        /** Table and entity, to the generation of the entity's live rows. Without this cell, that is 0. */
-        GENERATION(3),
-        /** Table, entity and generation of rows whose entity was deleted. */
-        GARBAGE(4),
-        /** Index, sort key and entity, and for a row also its generation and key. */
-        SHARED_INDEX(5),
-        /** Index, entity, generation, sort key and row key. */
-        OWN_INDEX(6),
-        /**
-         * Kind, entity and id of a request that awaits its answer, to its sender's incarnation. Without an id, to the
-         * current one. See {@link Incarnations}.
-         */
-        PENDING(7);
+        ROW(KeyPrefixes.ROW),
+        CATALOG(KeyPrefixes.CATALOG),
+        GENERATION(KeyPrefixes.GENERATION),
+        GARBAGE(KeyPrefixes.GARBAGE),
+        SHARED_INDEX(KeyPrefixes.SHARED_INDEX),
+        OWN_INDEX(KeyPrefixes.OWN_INDEX),
+        PENDING(KeyPrefixes.PENDING);
 
         private final byte code;
 
-        Space(int code) {
-            this.code = (byte) code;
+        Space(byte code) {
+            this.code = code;
         }
 
         byte[] key(String... parts) {
             byte[][] all = new byte[parts.length + 1][];
-            all[0] = new byte[] {NO_ENTITY, 0, code};
+            all[0] = new byte[] {NO_ENTITY, CELL, code};
             for (int at = 0; at < parts.length; at++) {
                 all[at + 1] = part(parts[at]);
             }
@@ -75,7 +66,7 @@ public final class CellKeys {
 
     /** The first key after all cells. Timers, effects and idempotency keys follow. */
     public static byte[] end() {
-        return new byte[] {NO_ENTITY, 1};
+        return new byte[] {NO_ENTITY, CELL + 1};
     }
 
     /** Whether this is the key of an entity of any kind. */
@@ -90,7 +81,7 @@ public final class CellKeys {
 
     /** Whether this is the key of a cell that is no entity. */
     public static boolean isBelowEntity(byte[] key) {
-        return key.length >= SPACE_BYTES && key[0] == NO_ENTITY && key[1] == 0;
+        return key.length >= SPACE_BYTES && key[0] == NO_ENTITY && key[1] == CELL;
     }
 
     /** Whether this is the key of an entity or a row. They precede all other cells. */

@@ -64,5 +64,5 @@ public interface Cells extends EntityTable {
     }
 
     /** The current fold or query may hold this many bytes of rows in decoded form. It may have to wait for memory. */
-    default void holds(int bytes) {}
+    default void awaitDecodeMemory(int bytes) {}
 }

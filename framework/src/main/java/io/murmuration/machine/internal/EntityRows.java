@@ -237,7 +237,7 @@ public final class EntityRows implements Rows {
         long bytes = readBytes + (writer == null ? 0 : writer.bytes());
         if (bytes > 2 * heldBytes) {
             heldBytes = bytes;
-            cells().holds((int) Math.min(bytes, BYTES_MAX));
+            cells().awaitDecodeMemory((int) Math.min(bytes, BYTES_MAX));
         }
     }
 

@@ -1,8 +1,6 @@
 package io.murmuration.actor.format;
 
 import io.murmuration.actor.Wire;
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ClientRpc;
@@ -18,9 +16,6 @@ import io.murmuration.core.model.Epoch;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.Halt;
-import io.murmuration.core.model.Holders;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Lineage;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.MachineRpc;
@@ -37,7 +32,12 @@ import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.SnapshotRpc;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.StoreRecord;
-import io.murmuration.core.model.Ticket;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
+import io.murmuration.core.model.admin.Holders;
+import io.murmuration.core.model.admin.Ticket;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -87,8 +87,9 @@ public final class WireSamples {
                         new ClientRpc.Reply.Aborted(ClientRpc.Reply.Aborted.Cause.FOLD_THREW, "threw")))) {
             all.add(new Entry(new EntryId(LARGE + all.size(), 3), 5, payload));
         }
-        for (Intervention.Kind kind : EnumSet.range(Intervention.Kind.RETRY_TIMER, Intervention.Kind.DISCARD_EFFECT)) {
-            Encoded order = new Intervention(kind, kind.name()).encoded();
+        for (SystemCommand.Kind kind :
+                EnumSet.range(SystemCommand.Kind.RETRY_TIMER, SystemCommand.Kind.DISCARD_EFFECT)) {
+            Encoded order = new SystemCommand(kind, kind.name()).encoded();
             all.add(new Entry(new EntryId(LARGE + all.size(), 3), 6, new Payload.Proposed(7, all.size(), 1, order)));
         }
         return all;

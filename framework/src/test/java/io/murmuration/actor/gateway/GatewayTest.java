@@ -46,10 +46,10 @@ import io.murmuration.core.model.ClientRpc.ReadReady;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EntryId;
-import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.snapshot.SnapshotsView;
 import io.murmuration.machine.Command;
 import java.time.Duration;
@@ -645,7 +645,7 @@ class GatewayTest {
                 Runnable::run);
 
         assertThat(submitter.ask(new Add(1), Duration.ofMinutes(1))).isCompletedExceptionally();
-        Intervention discard = new Intervention(Intervention.Kind.DISCARD_TIMER, "t".repeat(800));
+        SystemCommand discard = new SystemCommand(SystemCommand.Kind.DISCARD_TIMER, "t".repeat(800));
         CompletionStage<Void> first = submitter.intervene(discard, Duration.ofMinutes(1));
         assertThat(first).isNotDone();
         assertThat(submitter.intervene(discard, Duration.ofMinutes(1))).isCompletedExceptionally();

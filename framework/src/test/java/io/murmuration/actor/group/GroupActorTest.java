@@ -11,7 +11,7 @@ import io.murmuration.Murmuration;
 import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Status;
-import io.murmuration.actor.driver.MemoryBudget;
+import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.memory.MemoryExtension;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.replica.NodeMemoryBudget;
@@ -210,7 +210,7 @@ class GroupActorTest {
         result(replica.ask(new Poison(), TIMEOUT));
 
         assertThat(result(replica.ask(new Add(1), TIMEOUT))).isEqualTo(6);
-        MemoryBudget.Part second = NodeMemoryBudget.of(kit.system()).join(MemoryUse.LOGS, () -> {});
+        EvictionShares.Part second = NodeMemoryBudget.of(kit.system()).join(MemoryUse.LOGS, () -> {});
         Awaitility.await("its former Log keeps nothing")
                 .atMost(TIMEOUT)
                 .until(() -> second.adjust(1 << 20) == (1 << 20) / 6 * 5 / 2);

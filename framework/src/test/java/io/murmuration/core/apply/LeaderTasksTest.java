@@ -34,7 +34,7 @@ class LeaderTasksTest {
     private static final Payload TICK = new Payload.Tick();
     private boolean overfull;
 
-    private final DataRoom fullRoom = new DataRoom() {
+    private final HeapQuota fullRoom = new HeapQuota() {
         @Override
         public boolean isOverfull() {
             return overfull;

@@ -9,8 +9,8 @@ import io.murmuration.core.apply.leader.LeaderTasks;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DryRun;
-import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +51,8 @@ final class ScriptedLeader implements LeaderPort {
         return reply;
     }
 
-    Reply intervene(Intervention.Kind kind, String target) {
-        return submit(group.proposed(new Intervention(kind, target).encoded()));
+    Reply intervene(SystemCommand.Kind kind, String target) {
+        return submit(group.proposed(new SystemCommand(kind, target).encoded()));
     }
 
     /** Advances both clocks. */

@@ -2,12 +2,12 @@ package io.murmuration.core.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
-import io.murmuration.core.model.Ticket;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
+import io.murmuration.core.model.admin.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.WaitQuery;
-import io.murmuration.core.model.WaitReply;
+import io.murmuration.core.model.request.WaitQuery;
+import io.murmuration.core.model.request.WaitReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.murmuration.core.model.ClientRpc.QueryRefused;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.request.KeyedCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,5 @@
 package io.murmuration.core.log;
 
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc.ControlReply;
 import io.murmuration.core.model.Entry;
@@ -12,6 +10,8 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload.MembersSet;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

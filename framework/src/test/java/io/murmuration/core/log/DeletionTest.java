@@ -5,13 +5,13 @@ import static io.murmuration.core.log.Logs.id;
 import static io.murmuration.core.log.Logs.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,6 @@ import static io.murmuration.core.log.Logs.peer;
 import static io.murmuration.core.log.Logs.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -18,6 +17,7 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.admin.AdminRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,18 +4,18 @@ import static io.murmuration.core.log.Logs.members;
 import static io.murmuration.core.log.Logs.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.AdminRequest.AddMembers;
-import io.murmuration.core.model.AdminRequest.RemoveMembers;
-import io.murmuration.core.model.AdminRequest.TransferLeadership;
-import io.murmuration.core.model.AdminResponse;
-import io.murmuration.core.model.AdminResponse.Completed;
-import io.murmuration.core.model.AdminResponse.InProgress;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.OrderId;
 import io.murmuration.core.model.Payload.MembersSet;
-import io.murmuration.core.model.Ticket;
+import io.murmuration.core.model.admin.AdminRequest.AddMembers;
+import io.murmuration.core.model.admin.AdminRequest.RemoveMembers;
+import io.murmuration.core.model.admin.AdminRequest.TransferLeadership;
+import io.murmuration.core.model.admin.AdminResponse;
+import io.murmuration.core.model.admin.AdminResponse.Completed;
+import io.murmuration.core.model.admin.AdminResponse.InProgress;
+import io.murmuration.core.model.admin.Ticket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -16,9 +16,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.driver.LogDiskBudget;
 import io.murmuration.actor.driver.LogDriver;
-import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.core.model.Ballot;
@@ -351,7 +351,7 @@ class LogFollowerTest {
         LogDriver driver = new LogDriver(
                 new ReplicaId("g", Logs.GATEWAY_ID, peer("f")),
                 log,
-                new MemoryBudget(1 << 20, () -> 0),
+                new EvictionShares(1 << 20, () -> 0),
                 new LogDiskBudget(Long.MAX_VALUE),
                 host);
         driver.receive(new LogMessage.NoteCommit(0));

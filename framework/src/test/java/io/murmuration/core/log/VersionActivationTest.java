@@ -5,8 +5,6 @@ import static io.murmuration.core.log.Logs.peer;
 import static io.murmuration.core.log.Logs.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Entry;
@@ -19,6 +17,8 @@ import io.murmuration.core.model.LogRpc.TypesKnown;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.murmuration.core.wait;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.WaitQuery;
+import io.murmuration.core.model.request.WaitQuery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

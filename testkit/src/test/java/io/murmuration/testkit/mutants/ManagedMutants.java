@@ -112,7 +112,10 @@ final class ManagedMutants {
                         .patch("core/apply/PreparedEntry.java", "firstOf(keyed.spellings())", "get(keyed.key())")
                         .caughtByUnitTest(SPELLINGS),
                 Mutant.of("a key is retained in another spelling", "idempotency keys", "a retry on 0.3.0 pays twice")
-                        .patch("core/model/KeyedCommand.java", "subList(0, spellings.size() - 1)", "subList(1, 2)")
+                        .patch(
+                                "core/model/request/KeyedCommand.java",
+                                "subList(0, spellings.size() - 1)",
+                                "subList(1, 2)")
                         .caughtByUnitTest(SPELLINGS),
                 Mutant.of("an aborted command is folded", "dry runs", "a fixed release applies a rejected command")
                         .patch(

@@ -136,7 +136,7 @@ final class PendingWorkMutants {
                         .patch(
                                 "core/apply/EntryApplier.java",
                                 "state.sessions().remember(",
-                                "if (Intervention.of(proposed.command()) == null) state.sessions().remember(")
+                                "if (SystemCommand.of(proposed.command()) == null) state.sessions().remember(")
                         .caughtByUnitTest(HELD + "anOperatorDiscardsATimerOnceAndCannotRetryOneThatIsNotSetAside"),
                 Mutant.of("a discarded effect is still retried", "effects", "a receiver gets what an operator removed")
                         .patch("core/apply/leader/Deliveries.java", "retries.remove(head);", "")

@@ -5,7 +5,7 @@ import io.murmuration.EffectHandler;
 import io.murmuration.Group;
 import io.murmuration.codec.GroupDigests;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.ValueDigests;
+import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.machine.Answer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;

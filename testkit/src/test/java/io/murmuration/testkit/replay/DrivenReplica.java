@@ -11,8 +11,8 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.EntityScans;
+import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.driver.MachineDriver;
-import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.memory.Heap;
@@ -34,10 +34,10 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.StateMachine;
 import java.time.Duration;
@@ -95,7 +95,7 @@ final class DrivenReplica implements ReplicaHost {
         driver = new MachineDriver(
                 new ReplicaId("recorded", GROUP, SELF),
                 core,
-                new MemoryBudget(memory, this::nanos),
+                new EvictionShares(memory, this::nanos),
                 new EntityScans(),
                 this,
                 Runnable::run,

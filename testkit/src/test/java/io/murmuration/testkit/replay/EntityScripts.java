@@ -1,9 +1,9 @@
 package io.murmuration.testkit.replay;
 
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.Intervention.Kind;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.sharding.shard.DeliveryPause;
 import io.murmuration.testkit.replay.Programs.Do;
 import io.murmuration.testkit.replay.Programs.Other;
@@ -92,7 +92,7 @@ final class EntityScripts {
         leader.intervene(Kind.DISCARD_TIMER, leader.firstTimer());
         leader.fillHeap(0);
         leader.submitLastOfTerm(
-                leader.proposed(new Intervention(Kind.RETRY_TIMERS, "").encoded()),
+                leader.proposed(new SystemCommand(Kind.RETRY_TIMERS, "").encoded()),
                 new Payload.Tick(),
                 leader.proposed(leader.encoded(new Do("e0", "add 1"))),
                 new Payload.Tick(),

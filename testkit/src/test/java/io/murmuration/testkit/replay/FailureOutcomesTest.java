@@ -8,8 +8,8 @@ import io.murmuration.core.apply.leader.Origin;
 import io.murmuration.core.apply.leader.RefusalOutcome;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.testkit.replay.Application.Trait;
 import io.murmuration.testkit.replay.Programs.Do;
@@ -212,7 +212,7 @@ final class FailureOutcomesTest {
             call(leader, cause);
         } else if (outcome == RefusalOutcome.SET_ASIDE) {
             assertThat(leader.valueOf("b")).as("before the operator's retry").isZero();
-            leader.intervene(Intervention.Kind.RETRY_TIMERS, "");
+            leader.intervene(SystemCommand.Kind.RETRY_TIMERS, "");
             assertThat(leader.handlerCalls).as("calls of the handler").isEqualTo(handlerCalls);
         }
         boolean isFinal = outcome == RefusalOutcome.FAILED || outcome == RefusalOutcome.REFUSED;

@@ -2,11 +2,11 @@ package io.murmuration.testkit.replay;
 
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.Intervention.Kind;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.testkit.replay.Programs.Do;
 import io.murmuration.testkit.replay.Programs.Echo;
 import io.murmuration.testkit.replay.Programs.Touch;
@@ -166,7 +166,7 @@ final class GroupScripts {
         leader.run("a", "timer v 1 > emit stuck");
         leader.replica.millis++;
         leader.submitLastOfTerm(
-                leader.proposed(new Intervention(Kind.DISCARD_EFFECT, leader.effectId(0)).encoded()),
+                leader.proposed(new SystemCommand(Kind.DISCARD_EFFECT, leader.effectId(0)).encoded()),
                 leader.proposed(leader.encoded(new Do("a", "emit stuck"))),
                 new Payload.Tick());
         leader.release();

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.testkit.replay.Application.Trait;
 import java.util.List;
 import java.util.Set;
@@ -31,16 +31,16 @@ final class KeptWorkTest {
         assertThat(leader.valueOf("b")).isEqualTo(100);
 
         leader.fillHeap(0); // lowers the bound below what is kept
-        leader.intervene(Intervention.Kind.RETRY_TIMERS, "");
+        leader.intervene(SystemCommand.Kind.RETRY_TIMERS, "");
         leader.elect();
         int entries = leader.log.entries.size();
         leader.pass(60_000);
         assertThat(leader.log.entries).as("an idle log").hasSize(entries);
 
         assertThat(leader.firstTimer()).startsWith("//result/q/");
-        leader.intervene(Intervention.Kind.DISCARD_TIMER, leader.firstTimer());
+        leader.intervene(SystemCommand.Kind.DISCARD_TIMER, leader.firstTimer());
         leader.application.removed = "throw";
-        leader.intervene(Intervention.Kind.RETRY_TIMERS, "");
+        leader.intervene(SystemCommand.Kind.RETRY_TIMERS, "");
         assertThat(leader.valueOf("b")).isEqualTo(129);
         assertThat(leader.handlerCalls).isEqualTo(31);
     }
@@ -53,7 +53,7 @@ final class KeptWorkTest {
                 leader.log.entries.get(leader.log.entries.size() - 1).payload();
         leader.application.removed = "throw";
         leader.submit(held.original());
-        leader.intervene(Intervention.Kind.RETRY_TIMERS, "");
+        leader.intervene(SystemCommand.Kind.RETRY_TIMERS, "");
         leader.append(held);
 
         assertThat(leader.valueOf("b")).isEqualTo(1);
@@ -85,7 +85,7 @@ final class KeptWorkTest {
         leader.run("b", "emit q > throw");
         assertThat(leader.replica.pending().timers()).as("under a new leader").hasSameSizeAs(kept);
 
-        leader.intervene(Intervention.Kind.DISCARD_TIMER, leader.firstTimer());
+        leader.intervene(SystemCommand.Kind.DISCARD_TIMER, leader.firstTimer());
         leader.run("b", "emit q > throw");
         assertThat(leader.replica.pending().timers()).as("with room for one").hasSameSizeAs(kept);
     }

@@ -18,12 +18,12 @@ import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.NotedResults;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.spi.EntityState;
@@ -156,8 +156,8 @@ final class LeaderScript {
                 .wrapped()));
     }
 
-    void intervene(Intervention.Kind kind, String target) {
-        submit(proposed(new Intervention(kind, target).encoded()));
+    void intervene(SystemCommand.Kind kind, String target) {
+        submit(proposed(new SystemCommand(kind, target).encoded()));
     }
 
     String effectId(int position) {

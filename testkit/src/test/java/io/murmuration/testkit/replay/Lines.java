@@ -5,11 +5,11 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.table.Row;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,7 +76,7 @@ final class Lines {
 
     static String of(Encoded value) {
         KeyedCommand keyed = KeyedCommand.of(value);
-        Intervention intervention = Intervention.of(value);
+        SystemCommand intervention = SystemCommand.of(value);
         if (keyed != null) {
             return "key " + keyed.spellings() + " " + of(keyed.command());
         } else if (intervention != null) {

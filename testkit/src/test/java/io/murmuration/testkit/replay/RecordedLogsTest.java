@@ -14,7 +14,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
-import io.murmuration.core.model.NotedResults;
+import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.testkit.replay.Application.Trait;
 import io.murmuration.testkit.replay.SnapshotStore.Storage;
 import java.io.IOException;

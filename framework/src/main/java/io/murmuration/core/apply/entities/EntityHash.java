@@ -6,7 +6,7 @@ import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedTable;
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.hash.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.machine.internal.CellKeys;

@@ -1,7 +1,7 @@
 package io.murmuration.core.apply.entities;
 
-import io.murmuration.core.model.AnswerVersion;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.request.AnswerVersion;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.internal.ValueCodec;
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.core.model.Codec;
-import io.murmuration.core.model.Digest;
+import io.murmuration.core.model.hash.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
@@ -415,7 +415,7 @@ public final class RowTable implements Cells, StoredRows {
     }
 
     @Override
-    public void holds(int bytes) {
+    public void awaitDecodeMemory(int bytes) {
         Backing backing = context.backing();
         if (backing != null) {
             backing.memory().used(bytes);
@@ -438,7 +438,7 @@ public final class RowTable implements Cells, StoredRows {
     }
 
     private void used(byte[] value) {
-        holds(value.length);
+        awaitDecodeMemory(value.length);
     }
 
     /** Makes a write that is encoded already, such as one that a dry run has made to an equal table. */

@@ -4,19 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
-import io.murmuration.core.model.table.Row;
+import io.murmuration.machine.internal.KeyPrefixes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** The feed's rows in a replica's current table. Their keys follow all others, and are stored. Reads may block. */
 public final class FeedTable {
     /** The prefix of a projection's name. */
-    static final byte[] PROJECTIONS = {Row.NOT_AN_ENTITY, 10};
+    static final byte[] PROJECTIONS = {KeyPrefixes.NO_ENTITY, KeyPrefixes.PROJECTION};
 
     /** Holds the offset and position before the oldest event. It also keeps scans away from the deleted events. */
-    static final byte[] HEAD = {Row.NOT_AN_ENTITY, 11};
-
-    private static final byte EVENT = 12;
+    static final byte[] HEAD = {KeyPrefixes.NO_ENTITY, KeyPrefixes.FEED_HEAD};
 
     private final EntityStore store;
 
@@ -32,8 +30,8 @@ public final class FeedTable {
     /** The key of the event that follows this many others. */
     static byte[] event(long count) {
         return ByteBuffer.allocate(2 + Long.BYTES)
-                .put(Row.NOT_AN_ENTITY)
-                .put(EVENT)
+                .put(KeyPrefixes.NO_ENTITY)
+                .put(KeyPrefixes.EVENT)
                 .putLong(count)
                 .array();
     }

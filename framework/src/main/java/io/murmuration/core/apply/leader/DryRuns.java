@@ -2,7 +2,7 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
-import io.murmuration.core.apply.DataRoom;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.PreparedEntry;
@@ -35,7 +35,7 @@ final class DryRuns {
     private final WithheldEntities withheld;
     private final LeaderPort port;
     private final BiConsumer<Payload.EffectCompleted, Refusal> resultRefused;
-    private DataRoom room = DataRoom.UNLIMITED;
+    private HeapQuota room = HeapQuota.UNLIMITED;
     private @Nullable DryRun request;
     private @Nullable SpeculativeState copy;
     private boolean copying;
@@ -84,7 +84,7 @@ final class DryRuns {
         committed.kept().clear();
     }
 
-    void limitData(DataRoom limit) {
+    void limitData(HeapQuota limit) {
         room = limit;
     }
 

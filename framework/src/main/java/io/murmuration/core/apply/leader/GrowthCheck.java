@@ -2,12 +2,12 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Change;
-import io.murmuration.core.apply.DataRoom;
 import io.murmuration.core.apply.HeapData;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.Timers;
-import io.murmuration.core.model.KeyedCommand;
+import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.CellKeys;
@@ -34,13 +34,13 @@ public final class GrowthCheck {
     /** In the heap, work that is set aside may take this fraction of the replica's share. */
     private static final int SET_ASIDE_PARTS = 8;
 
-    private final DataRoom room;
+    private final HeapQuota room;
     private final boolean keysYield;
 
     /** What dry runs have written. The applied state may hold its own copy of that. */
     private long duplicatedBytes;
 
-    GrowthCheck(DataRoom room, MachineOptions options) {
+    GrowthCheck(HeapQuota room, MachineOptions options) {
         this.keysYield = HeapData.keysYield(options);
         this.room = room;
     }

@@ -1,8 +1,8 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
-import io.murmuration.core.apply.DataRoom;
 import io.murmuration.core.apply.HeapData;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.ManagedState.Retention;
 import io.murmuration.core.model.Payload;
@@ -28,7 +28,7 @@ final class KeyPressure {
 
     private final AppliedState<?> state;
     private final MachineOptions options;
-    private DataRoom room = DataRoom.UNLIMITED;
+    private HeapQuota room = HeapQuota.UNLIMITED;
     private long wakeAt = Deadline.NEVER;
     private boolean mayLower = true;
     private long sweptIndex;
@@ -38,7 +38,7 @@ final class KeyPressure {
         this.options = options;
     }
 
-    void limitData(DataRoom limit) {
+    void limitData(HeapQuota limit) {
         room = limit;
     }
 

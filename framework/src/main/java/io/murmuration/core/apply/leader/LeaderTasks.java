@@ -1,8 +1,8 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
-import io.murmuration.core.apply.DataRoom;
 import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.model.DryRun;
@@ -132,7 +132,7 @@ public final class LeaderTasks {
     }
 
     /** Makes dry runs refuse commands for whose data the node has no room, and idempotency keys give way. */
-    public void limitData(DataRoom room) {
+    public void limitData(HeapQuota room) {
         dryRuns.limitData(room);
         pressure.limitData(room);
     }

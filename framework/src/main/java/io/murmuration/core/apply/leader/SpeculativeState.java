@@ -2,9 +2,9 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Change;
-import io.murmuration.core.apply.DataRoom;
 import io.murmuration.core.apply.EntryApplier;
 import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
@@ -32,7 +32,7 @@ final class SpeculativeState {
     record Decision(PreparedEntry entry, Refusal refusal, RefusalOutcome outcome, Payload payload) {}
 
     SpeculativeState(
-            AppliedState<?> copy, boolean mutable, AppliedState<?> committed, SentCommands sent, DataRoom room) {
+            AppliedState<?> copy, boolean mutable, AppliedState<?> committed, SentCommands sent, HeapQuota room) {
         this.state = copy;
         this.mutable = mutable;
         this.committed = committed;

@@ -3,8 +3,8 @@ package io.murmuration.core.apply.rows;
 import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.ManagedState;
-import io.murmuration.core.model.RowCounters;
 import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCounters;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 

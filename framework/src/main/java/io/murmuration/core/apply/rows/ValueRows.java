@@ -1,8 +1,8 @@
 package io.murmuration.core.apply.rows;
 
 import io.murmuration.core.apply.entities.RowTable;
-import io.murmuration.core.model.RowCounters;
 import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCounters;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.EnumMap;

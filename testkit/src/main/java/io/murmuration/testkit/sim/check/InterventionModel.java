@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.check;
 
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.Intervention.Kind;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
 import io.murmuration.testkit.sim.check.ManagedModel.Timer;
 import java.util.Collection;
@@ -25,7 +25,7 @@ final class InterventionModel {
 
     /** Takes every logged command, and returns whether it is neither a duplicate nor given up by its caller. */
     boolean admits(Payload.Proposed proposed) {
-        Intervention intervention = Intervention.of(proposed.command());
+        SystemCommand intervention = SystemCommand.of(proposed.command());
         purged |= intervention != null && intervention.kind() == Kind.PURGE;
         return lowest.merge(proposed.session(), proposed.lowest(), Math::max) <= proposed.sequence()
                 && intervention != null
@@ -33,7 +33,7 @@ final class InterventionModel {
     }
 
     /** Returns the effect that the operator has discarded, or null. */
-    static @Nullable Effect apply(Intervention intervention, ManagedModel model) {
+    static @Nullable Effect apply(SystemCommand intervention, ManagedModel model) {
         for (Timer timer : model.timers()) {
             boolean named = ManagedState.Timer.idOf(timer.key()).equals(intervention.target());
             boolean retried =

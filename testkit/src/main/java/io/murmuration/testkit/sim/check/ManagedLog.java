@@ -10,11 +10,11 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -213,22 +213,12 @@ final class ManagedLog {
         boolean activates = false;
         failedResumesAllowed += payload instanceof Payload.Tick ? 0 : 2;
         if (payload instanceof Payload.Proposed proposed) {
-            Intervention intervention = Intervention.of(proposed.command());
+            SystemCommand intervention = SystemCommand.of(proposed.command());
             boolean admitted = interventions.admits(proposed);
             if (intervention == null) {
                 keyReused = propose(entry, proposed.command(), aborted, fold);
             } else if (admitted) {
-                ManagedModel.Effect discarded = InterventionModel.apply(intervention, model);
-                if (discarded != null) {
-                    completed.put(discarded.id(), entry.id());
-                    discards.add(entry.id());
-                    if (discarded.value() instanceof Carrier<?>) {
-                        model.schedule(new Timer(
-                                DiscardedRequests.TIMER_PREFIX + discarded.id(),
-                                time.elapsedMillis(),
-                                discarded.value()));
-                    }
-                }
+                intervene(entry, intervention);
             }
         } else if (payload instanceof Payload.Tick || payload instanceof Payload.Resume) {
             fire(entry, payload, aborted, fold);
@@ -265,6 +255,18 @@ final class ManagedLog {
         }
         RequestModel.requireNoneLost(state, model, entry.index());
         passed.add(new Passed(model.summary(), fold != null, keyReused));
+    }
+
+    private void intervene(Entry entry, SystemCommand intervention) {
+        ManagedModel.Effect discarded = InterventionModel.apply(intervention, model);
+        if (discarded != null) {
+            completed.put(discarded.id(), entry.id());
+            discards.add(entry.id());
+            if (discarded.value() instanceof Carrier<?>) {
+                model.schedule(new Timer(
+                        DiscardedRequests.TIMER_PREFIX + discarded.id(), time.elapsedMillis(), discarded.value()));
+            }
+        }
     }
 
     /** A command without a fold may be a duplicate within its session, which the model does not follow. */

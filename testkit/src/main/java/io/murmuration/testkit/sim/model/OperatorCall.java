@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.model;
 
 import io.murmuration.core.apply.Machine;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.Intervention.Kind;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.internal.Response;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record OperatorCall(Kind kind, String key) implements Command<Void> {
     /** Takes the id of an effect from a node's list, as an operator does. That list may be stale. */
-    public Intervention on(@Nullable Machine<?> listed, SimCodec codec) {
+    public SystemCommand on(@Nullable Machine<?> listed, SimCodec codec) {
         if (listed == null || !(kind == Kind.RETRY_EFFECT || kind == Kind.DISCARD_EFFECT)) {
-            return new Intervention(kind, ManagedState.Timer.idOf(key));
+            return new SystemCommand(kind, ManagedState.Timer.idOf(key));
         }
         // Every other time the last, so that effects are also taken from the middle of their queues.
         boolean last = listed.applied().index() % 2 == 0;
-        return new Intervention(
+        return new SystemCommand(
                 kind,
                 listed.managed().effects().stream()
                         .filter(effect -> effect.key().equals(key))

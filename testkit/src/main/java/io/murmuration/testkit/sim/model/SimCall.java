@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.model;
 
-import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import org.jspecify.annotations.Nullable;

@@ -9,10 +9,10 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Intervention;
-import io.murmuration.core.model.KeyedCommand;
 import io.murmuration.core.model.Snapshot;
-import io.murmuration.core.model.ValueDigests;
+import io.murmuration.core.model.hash.ValueDigests;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.Reordered;
@@ -115,7 +115,7 @@ public final class SimCodec implements Codec {
         weight = bytes;
     }
 
-    public Encoded asked(SimCall call, Intervention intervention) {
+    public Encoded asked(SimCall call, SystemCommand intervention) {
         Encoded order = intervention.encoded();
         // Two calls can have the same bytes, and nothing reads the manifest.
         Encoded logged = new Encoded(order.serializer(), "call " + calls.size(), order.bytes());
@@ -180,7 +180,7 @@ public final class SimCodec implements Codec {
         if (KeyedCommand.hasSpellings(command)) {
             return FeatureLevel.CHECKED_REPLAY;
         }
-        Intervention intervention = Intervention.of(command);
+        SystemCommand intervention = SystemCommand.of(command);
         if (intervention != null) {
             return intervention.featureLevel();
         }

@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.model;
 
-import io.murmuration.core.model.ValueDigests;
+import io.murmuration.core.model.hash.ValueDigests;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;

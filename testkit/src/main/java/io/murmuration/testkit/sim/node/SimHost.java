@@ -1,8 +1,8 @@
 package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.driver.EntityScans;
+import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.driver.LogDiskBudget;
-import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.core.model.time.LinkWindows;
@@ -28,7 +28,7 @@ public final class SimHost {
 
     private @Nullable SimHeartbeats heartbeats;
     private LogDiskBudget logDisk = new LogDiskBudget(Long.MAX_VALUE);
-    private @Nullable MemoryBudget memory;
+    private @Nullable EvictionShares memory;
     private @Nullable MemoryChecker memoryChecker;
     private EntityScans scans = new EntityScans();
     private LinkWindows linkWindows = new LinkWindows();
@@ -60,7 +60,7 @@ public final class SimHost {
         linkWindows = new LinkWindows();
         logDisk = new LogDiskBudget(() -> first.environment().logDiskBytesMax() * nodes.size());
         Environment environment = first.environment();
-        memory = new MemoryBudget(
+        memory = new EvictionShares(
                 new NodeMemory(
                         environment::heapBytesMax,
                         () -> environment.heapBytesMax() == Long.MAX_VALUE
@@ -94,7 +94,7 @@ public final class SimHost {
     }
 
     /** The memory that all groups of the running process share. */
-    MemoryBudget memory() {
+    EvictionShares memory() {
         return Objects.requireNonNull(memory);
     }
 

@@ -6,9 +6,9 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.driver.ElectionDriver;
+import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.driver.LogDriver;
 import io.murmuration.actor.driver.MachineDriver;
-import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
@@ -73,7 +73,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         SimGroup group = node.group();
         Environment environment = node.environment();
         Recovered journal = point.recovered();
-        MemoryBudget memory = node.host().memory();
+        EvictionShares memory = node.host().memory();
         this.machine = machine(environment.machine(node), replica, point, newest, tables);
         this.machineDriver = new MachineDriver(
                 replica,

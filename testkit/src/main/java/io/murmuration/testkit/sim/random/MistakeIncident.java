@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.random;
 
-import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.testkit.sim.check.ForkChecker;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.node.SimNode;

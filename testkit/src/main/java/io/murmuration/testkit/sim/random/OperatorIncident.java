@@ -2,9 +2,9 @@ package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.log.ReplicatedLog;
-import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;

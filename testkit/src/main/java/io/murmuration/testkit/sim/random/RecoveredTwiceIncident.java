@@ -1,9 +1,9 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.log.ReplicatedLog;
-import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Halt;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;

@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.random;
 
 import io.murmuration.core.apply.Sessions;
-import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
@@ -107,7 +107,7 @@ public final class SimClients implements CallLog {
 
     /** Lets an operator retry all timers that are set aside. */
     void retryTimers(SimNode node) {
-        call(0, node, new OperatorCall(Intervention.Kind.RETRY_TIMERS, ""), null, false, callTimeout);
+        call(0, node, new OperatorCall(SystemCommand.Kind.RETRY_TIMERS, ""), null, false, callTimeout);
     }
 
     private void lastCommand(SimNode node) {

@@ -1,8 +1,8 @@
 package io.murmuration.testkit.sim.random;
 
-import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.check.ConfigurationTracker;
 import io.murmuration.testkit.sim.model.SimCall;

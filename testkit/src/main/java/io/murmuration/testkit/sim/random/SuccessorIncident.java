@@ -1,8 +1,8 @@
 package io.murmuration.testkit.sim.random;
 
-import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.core.model.storage.SuccessorSnapshot;
 import io.murmuration.testkit.sim.check.SuccessorChecker;
 import io.murmuration.testkit.sim.node.SimNode;

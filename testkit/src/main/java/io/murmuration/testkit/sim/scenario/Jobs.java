@@ -3,7 +3,7 @@ package io.murmuration.testkit.sim.scenario;
 import io.murmuration.AttemptLimit;
 import io.murmuration.Delivery;
 import io.murmuration.EffectHandler;
-import io.murmuration.core.model.Intervention.Kind;
+import io.murmuration.core.model.request.SystemCommand.Kind;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;

@@ -1,7 +1,7 @@
 package io.murmuration.testkit.sim.scenario;
 
 import io.murmuration.core.model.FeatureLevel;
-import io.murmuration.core.model.Intervention;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Answer;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -264,7 +264,7 @@ public final class Shelves implements Workload {
     public Command<?> next(RandomGenerator random, int caller) {
         String key = key(random);
         if (!sharded && random.nextInt(25) == 0) {
-            return new OperatorCall(Intervention.Kind.DISCARD_EFFECT, random.nextBoolean() ? key : "answer/" + key);
+            return new OperatorCall(SystemCommand.Kind.DISCARD_EFFECT, random.nextBoolean() ? key : "answer/" + key);
         }
         Store store = new Store(
                 key(random),

@@ -2,7 +2,7 @@ package io.murmuration.testkit.sim.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.core.apply.DataRoom;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -31,7 +31,7 @@ final class KeyPressureTest {
                         .build(),
                 level,
                 onDisk);
-        leader.tasks.limitData(new DataRoom() {
+        leader.tasks.limitData(new HeapQuota() {
             @Override
             public boolean isScarce() {
                 return percentFull > 50;

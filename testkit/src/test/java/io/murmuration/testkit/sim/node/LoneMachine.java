@@ -10,8 +10,8 @@ import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.EntityScans;
+import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.driver.MachineDriver;
-import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.actor.memory.NodeMemory;
@@ -40,7 +40,7 @@ final class LoneMachine implements ReplicaHost {
     LoneMachine(Machine<?> core, NodeMemory memory) {
         ReplicaId id = new ReplicaId("test", new UUID(1, 1), core.blueprint().self());
         driver = new MachineDriver(
-                id, core, new MemoryBudget(memory, () -> now), new EntityScans(), this, Runnable::run, null);
+                id, core, new EvictionShares(memory, () -> now), new EntityScans(), this, Runnable::run, null);
         driver.start();
     }
 

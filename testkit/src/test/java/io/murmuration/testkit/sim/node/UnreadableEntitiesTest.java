@@ -14,8 +14,8 @@ import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.EntityScans;
+import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.driver.MachineDriver;
-import io.murmuration.actor.driver.MemoryBudget;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
 import io.murmuration.core.apply.Blueprint;
@@ -263,7 +263,7 @@ final class UnreadableEntitiesTest {
             driver = new MachineDriver(
                     new ReplicaId(group, ID, self),
                     core,
-                    new MemoryBudget(Long.MAX_VALUE, () -> now),
+                    new EvictionShares(Long.MAX_VALUE, () -> now),
                     node,
                     this,
                     Runnable::run,

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.actor.LogMessage;
-import io.murmuration.core.model.AdminRequest;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.check.ManagedChecker;
 import io.murmuration.testkit.sim.node.ActorKind;

@@ -1,11 +1,11 @@
 package io.murmuration.testkit.sim.scenario;
 
 import io.murmuration.MembersView;
-import io.murmuration.core.model.AdminRequest;
-import io.murmuration.core.model.AdminResponse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Members;
-import io.murmuration.core.model.Ticket;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.core.model.admin.AdminResponse;
+import io.murmuration.core.model.admin.Ticket;
 import java.util.List;
 
 /** Parses admin requests from a script, and formats requests, results and configurations for the transcript. */

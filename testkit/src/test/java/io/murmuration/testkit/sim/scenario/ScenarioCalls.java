@@ -1,6 +1,6 @@
 package io.murmuration.testkit.sim.scenario;
 
-import io.murmuration.core.model.AdminRequest;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.machine.Command;
 import io.murmuration.testkit.sim.check.CallLog;
 import io.murmuration.testkit.sim.model.SimCall;

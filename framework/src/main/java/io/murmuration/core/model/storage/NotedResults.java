@@ -1,5 +1,7 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.storage;
 
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.StoreRecord;
 import java.util.List;
 
 /**

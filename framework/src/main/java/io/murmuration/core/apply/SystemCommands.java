@@ -3,17 +3,17 @@ package io.murmuration.core.apply;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.ClientRpc.Reply;
-import io.murmuration.core.model.Intervention;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Refusals;
 import java.util.Objects;
 
-/** Applies an operator's {@link Intervention}. It decodes nothing, so it has the same result on every release. */
-final class Interventions {
-    private Interventions() {}
+/** Applies a {@link SystemCommand}. It decodes nothing, so it has the same result on every release. */
+final class SystemCommands {
+    private SystemCommands() {}
 
-    static Reply apply(Intervention intervention, AppliedState<?> state, PreparedEntry next) {
+    static Reply apply(SystemCommand intervention, AppliedState<?> state, PreparedEntry next) {
         ManagedTables tables = state.managed();
         LogTime now = next.time();
         return switch (intervention.kind()) {

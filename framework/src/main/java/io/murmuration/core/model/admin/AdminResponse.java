@@ -1,5 +1,6 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.admin;
 
+import io.murmuration.core.model.Members;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's response to an admin request ({@link AdminRequest}). */

@@ -1,5 +1,7 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.request;
 
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Encoded;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

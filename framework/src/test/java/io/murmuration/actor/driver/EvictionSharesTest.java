@@ -1,6 +1,6 @@
 package io.murmuration.actor.driver;
 
-import static io.murmuration.actor.driver.MemoryBudget.UNCHANGED;
+import static io.murmuration.actor.driver.EvictionShares.UNCHANGED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.memory.MemoryUse;
@@ -10,17 +10,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests which consumers must release memory, how much and when. */
-public class MemoryBudgetTest {
+public class EvictionSharesTest {
     /** An ample budget for actor tests that do not share it. */
-    public static final MemoryBudget PLENTY = new MemoryBudget(Long.MAX_VALUE, System::nanoTime);
+    public static final EvictionShares PLENTY = new EvictionShares(Long.MAX_VALUE, System::nanoTime);
 
     private static final long MIB = 1 << 20;
 
     private final AtomicLong now = new AtomicLong();
-    private final MemoryBudget memory = new MemoryBudget(120 * MIB, now::get);
+    private final EvictionShares memory = new EvictionShares(120 * MIB, now::get);
     private final AtomicInteger wakes = new AtomicInteger();
-    private final MemoryBudget.Part large = memory.join(MemoryUse.LOGS, wakes::incrementAndGet);
-    private final MemoryBudget.Part small = memory.join(MemoryUse.LOGS, () -> {});
+    private final EvictionShares.Part large = memory.join(MemoryUse.LOGS, wakes::incrementAndGet);
+    private final EvictionShares.Part small = memory.join(MemoryUse.LOGS, () -> {});
 
     private void pass() {
         now.addAndGet(TimeUnit.SECONDS.toNanos(1));

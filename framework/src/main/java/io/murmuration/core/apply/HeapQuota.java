@@ -3,9 +3,9 @@ package io.murmuration.core.apply;
 import org.jspecify.annotations.Nullable;
 
 /** A replica's access to the heap that the {@link HeapData} of all groups on its node share. */
-public interface DataRoom {
+public interface HeapQuota {
 
-    DataRoom UNLIMITED = new DataRoom() {};
+    HeapQuota UNLIMITED = new HeapQuota() {};
 
     /** Counts the replica's data at this larger size, or returns a sentence that says why it cannot grow. */
     default @Nullable String growTo(long bytes) {

@@ -1,4 +1,4 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.admin;
 
 /**
  * A token that a leader issues for an admin request that is new to it. The leader starts only when the request returns

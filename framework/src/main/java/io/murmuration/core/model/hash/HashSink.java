@@ -1,4 +1,4 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.hash;
 
 /** Hashes a sequence of values. Not thread-safe. */
 public interface HashSink {

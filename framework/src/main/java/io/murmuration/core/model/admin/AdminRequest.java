@@ -1,5 +1,6 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.admin;
 
+import io.murmuration.core.model.OrderId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.admin;
 
 import java.util.function.LongBinaryOperator;
 

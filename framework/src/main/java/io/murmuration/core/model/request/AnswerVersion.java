@@ -1,5 +1,8 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.request;
 
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.hash.Digest;
 import java.util.HexFormat;
 
 /** Computes the version of a query's answer, which is equal on all nodes that encode the answer alike. */

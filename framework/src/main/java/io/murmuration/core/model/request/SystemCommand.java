@@ -1,5 +1,8 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.request;
 
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.ManagedState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -12,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param target a timer's {@linkplain ManagedState.Timer#idOf id}, or an effect's id; empty for all timers
  */
-public record Intervention(Kind kind, String target) {
+public record SystemCommand(Kind kind, String target) {
     /** A type that a member announces exactly if its release has a feed. */
     public static final String FEED_TYPE = "io.murmuration.core.apply.feed.FeedView";
 
@@ -63,7 +66,7 @@ public record Intervention(Kind kind, String target) {
     }
 
     /** Reverses {@link #encoded}. Returns null for any other command, and for malformed bytes. */
-    public static @Nullable Intervention of(Encoded logged) {
+    public static @Nullable SystemCommand of(Encoded logged) {
         byte[] bytes = logged.bytes();
         if (logged.serializer() != SERIALIZER
                 || bytes.length < HEADER_BYTES
@@ -71,7 +74,7 @@ public record Intervention(Kind kind, String target) {
                 || Byte.toUnsignedInt(bytes[1]) >= KINDS.size()) {
             return null;
         }
-        return new Intervention(
+        return new SystemCommand(
                 KINDS.get(bytes[1]),
                 new String(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, StandardCharsets.UTF_8));
     }

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * Tells the replicas of a node how much they may keep of what they can evict. Once they hold half of a use's pool
  * together, each is given an equal share. Thread-safe.
  */
-public final class MemoryBudget {
+public final class EvictionShares {
 
     /** Returned by {@link Part#adjust} when the previous share still applies. */
     static final long UNCHANGED = -1;
@@ -25,7 +25,7 @@ public final class MemoryBudget {
     private final List<Part> parts = new CopyOnWriteArrayList<>();
     private volatile long sweptAt;
 
-    public MemoryBudget(NodeMemory node, LongSupplier clock) {
+    public EvictionShares(NodeMemory node, LongSupplier clock) {
         this.node = node;
         this.scans = new ScanBudget(node.pool(MemoryUse.DATA).limit() / 4);
         this.clock = clock;
@@ -33,7 +33,7 @@ public final class MemoryBudget {
     }
 
     /** Creates a budget that limits only logs and watch histories. */
-    public MemoryBudget(long bytesMax, LongSupplier clock) {
+    public EvictionShares(long bytesMax, LongSupplier clock) {
         this(new NodeMemory(() -> Long.MAX_VALUE, bytesMax, true, Heap.UNLIMITED, clock), clock);
     }
 

@@ -1,4 +1,4 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.hash;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;

@@ -1,4 +1,4 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.hash;
 
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;

@@ -1,7 +1,8 @@
-package io.murmuration.core.model;
+package io.murmuration.core.model.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.Encoded;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,5 @@
+/** Hashes of values and states. */
+@NullMarked
+package io.murmuration.core.model.hash;
+
+import org.jspecify.annotations.NullMarked;
