@@ -46,8 +46,8 @@ final class SettingsMetadataTest {
         "priority, Integer, 0, This node's leadership priority",
         "loops.loops.parallelism-factor, Double, 0.5, The event loops",
         "bootstrap.remove-unreachable-clients-after, String, 30s, How long a client node",
-        "entities.storage, String, heap, heap: the table must fit",
-        "entities.memory-max, DataSize, 0MB, The memory of all tables",
+        "entities.storage, String, heap, heap: the entity store must fit",
+        "entities.memory-max, DataSize, 0MB, The memory of all stores",
         "admin.token, String, '', The bearer token",
         "sharding.zone, String, '', This node's failure domain"
     })
