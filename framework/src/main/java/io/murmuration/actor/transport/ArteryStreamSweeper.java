@@ -40,9 +40,14 @@ public final class ArteryStreamSweeper extends AbstractActorWithTimers {
     /** With a backoff of 100 ms, Artery abandons at most about one stream a second for each peer. */
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
+    /** A search reads other actors' state without synchronization, so it can miss a decoy that has just started. */
+    private static final int DECOY_SEARCHES = 50;
+
+    private static final Duration DECOY_PAUSE = Duration.ofMillis(100);
+
     private record Tick() {}
 
-    private record DecoyRuns(Materializer materializer) {}
+    private record DecoyRuns(Materializer materializer, int searchesLeft) {}
 
     private final UnaryOperator<Source<Boolean, ?>> decorateDecoy;
 
@@ -73,7 +78,7 @@ public final class ArteryStreamSweeper extends AbstractActorWithTimers {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .match(DecoyRuns.class, decoy -> onDecoyRuns(decoy.materializer()))
+                .match(DecoyRuns.class, decoy -> onDecoyRuns(decoy.materializer(), decoy.searchesLeft()))
                 .match(Tick.class, tick -> sweep())
                 .build();
     }
@@ -88,11 +93,19 @@ public final class ArteryStreamSweeper extends AbstractActorWithTimers {
                 .wireTap(Flow.of(Boolean.class).take(0).to(Sink.ignore()));
         var unused = decorateDecoy
                 .apply(decoy)
-                .runForeach(element -> self.tell(new DecoyRuns(materializer), ActorRef.noSender()), materializer);
+                .runForeach(
+                        element -> self.tell(new DecoyRuns(materializer, DECOY_SEARCHES), ActorRef.noSender()),
+                        materializer);
     }
 
-    private void onDecoyRuns(Materializer materializer) {
-        FINDS_STREAMS.check(() -> ArteryStreams.abandoned(materializer).size() == 1);
+    private void onDecoyRuns(Materializer materializer, int searchesLeft) {
+        boolean found = FINDS_STREAMS.attempt(
+                () -> ArteryStreams.abandoned(materializer).size() == 1, () -> false);
+        if (!found && searchesLeft > 1 && FINDS_STREAMS.holds()) {
+            getTimers().startSingleTimer(DecoyRuns.class, new DecoyRuns(materializer, searchesLeft - 1), DECOY_PAUSE);
+            return;
+        }
+        FINDS_STREAMS.check(() -> found);
         materializer.shutdown();
         sweep();
     }
