@@ -12,6 +12,8 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Refusals;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -28,6 +30,11 @@ public final class Evaluator<S> {
     private final Codec codec;
     private final ReplyEncoder replies;
     private final boolean observed;
+
+    // The time of the last command, which the others of its batch share.
+    private LogTime time = LogTime.START;
+    private Instant instant = Instant.EPOCH;
+    private Duration elapsed = Duration.ZERO;
 
     Evaluator(Blueprint<S> blueprint, AppliedState<S> state) {
         this.state = state;
@@ -52,13 +59,7 @@ public final class Evaluator<S> {
     }
 
     Change evaluate(PreparedEntry next, Encoded encoded, FoldRules rules) {
-        Meta meta = next.time()
-                .meta(
-                        next.index(),
-                        next.entry().term(),
-                        groupId,
-                        state.managed().version,
-                        state.rules().level());
+        Meta meta = metaOf(next);
         Command<?> command = decode(encoded, meta);
         Applied<S, ?> result = fold(command, meta, rules);
         List<ManagedTables.Prepared> actions;
@@ -78,6 +79,16 @@ public final class Evaluator<S> {
                 actions,
                 new Change.Decoded(command, result, table),
                 null);
+    }
+
+    private Meta metaOf(PreparedEntry next) {
+        if (next.time().millis() != time.millis() || next.time().elapsedMillis() != time.elapsedMillis()) {
+            time = next.time();
+            instant = Instant.ofEpochMilli(time.millis());
+            elapsed = Duration.ofMillis(time.elapsedMillis());
+        }
+        long stamp = state.rules().stampsIds() ? next.time().clockMillis() : 0;
+        return new Meta(next.index(), next.entry().term(), instant, elapsed, groupId, state.managed().version, stamp);
     }
 
     /** Folds a kept change's command again for any observers, because they receive decoded values. */

@@ -17,6 +17,11 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.SHARD_HISTORIES;
     }
 
+    /** Whether an entry's ids depend on its timestamp, for the same reason. */
+    boolean stampsIds() {
+        return level >= FeatureLevel.SHARD_HISTORIES;
+    }
+
     /** Whether a command from another shard may say how full its sender's backlog is. */
     public boolean logsSenderFill() {
         return level >= FeatureLevel.SHARD_HISTORIES;

@@ -1,6 +1,5 @@
 package io.murmuration.core.apply;
 
-import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Meta;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,6 +43,9 @@ public record LogTime(long millis, long elapsedMillis, long clockMillis) {
     public LogTime at(long stampMillis) {
         long stamp = Math.max(stampMillis, 0);
         long later = Math.max(stamp, millis);
+        if (stamp == clockMillis && later == millis) {
+            return this; // the entries of a batch share their timestamp
+        }
         if (millis == 0 || clockMillis - stamp > STEP_MILLIS_MAX) {
             return new LogTime(later, elapsedMillis, stamp);
         }
@@ -53,13 +55,7 @@ public record LogTime(long millis, long elapsedMillis, long clockMillis) {
 
     /** Builds the metadata of an entry of a group, at a machine version. */
     public Meta meta(long index, long term, UUID group, int version) {
-        return meta(index, term, group, version, FeatureLevel.BASE);
-    }
-
-    Meta meta(long index, long term, UUID group, int version, int featureLevel) {
-        long stamp = featureLevel >= FeatureLevel.SHARD_HISTORIES ? clockMillis : 0;
-        return new Meta(
-                index, term, Instant.ofEpochMilli(millis), Duration.ofMillis(elapsedMillis), group, version, stamp);
+        return new Meta(index, term, Instant.ofEpochMilli(millis), Duration.ofMillis(elapsedMillis), group, version, 0);
     }
 
     /** Builds the metadata of an entry at this time, outside any group. */
