@@ -199,7 +199,8 @@ final class PendingWorkIT {
         }
         awaitStates("SET_ASIDE");
         TIGHTENED.set(false);
-        assertThat(nodes.run("n2", "timers --group aside").out()).containsPattern("ago +set-aside +.*too fragile");
+        assertThat(nodes.run("n2", "timers --group aside").out())
+                .containsPattern("ago +set-aside ++(?!unreadable).*too fragile");
 
         nodes.run("n2", "timers retry b --group aside").exits(0);
         eventually(() -> assertThat(json("n2", "timers --group aside").findValuesAsText("id"))

@@ -45,7 +45,7 @@ public final class TimersCommand extends PendingCommand<TimerItem> {
                     + (cause == null ? "effect key " + Printable.quoted(timer.waitsFor()) : Printable.of(cause)));
         }
         if (timer.error() != null) {
-            detail.add("unreadable: " + timer.error());
+            detail.add((timer.state().equals("SET_ASIDE") ? "" : "unreadable: ") + timer.error());
         }
         long due = timer.dueInMillis();
         return List.of(
