@@ -91,6 +91,7 @@ public class GroupCodec implements Codec {
     private final long replyShape;
     private final long actionShape;
     private final TypeParts typeParts;
+    private final TypeShapes typeShapes;
     private final StateTypes stateTypes;
     private final HashedParts parts;
     private final ValueForms valueForms;
@@ -120,6 +121,7 @@ public class GroupCodec implements Codec {
         replyShape = new ReplyShape(cbor, types).hash();
         actionShape = new ReplyShape(cbor, types, types.actions()).hash() ^ fingerprints.actionShape();
         typeParts = new TypeParts(cbor, walked.classes());
+        typeShapes = new TypeShapes(cbor, types, walked.classes());
         parts = new HashedParts(cbor.mapper(), cbor.aliases());
         valueForms = new ValueForms(cbor, types, parts);
         entities = types.hasEntities();
@@ -143,6 +145,7 @@ public class GroupCodec implements Codec {
         replyShape = other.replyShape;
         actionShape = other.actionShape;
         typeParts = other.typeParts;
+        typeShapes = other.typeShapes;
         stateTypes = other.stateTypes;
         parts = other.parts;
         valueForms = other.valueForms;
@@ -423,6 +426,18 @@ public class GroupCodec implements Codec {
     @Override
     public Set<String> typeParts() {
         return typeParts.declared();
+    }
+
+    public String storedName(Class<?> type) {
+        return cbor.aliases().stored(type);
+    }
+
+    public Map<String, String> typeShapes() {
+        return typeShapes.shapes();
+    }
+
+    public Map<String, Integer> migrationVersions() {
+        return typeShapes.versions();
     }
 
     @Override

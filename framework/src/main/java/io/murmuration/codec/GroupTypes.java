@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TimeZone;
+import java.util.stream.Stream;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,8 @@ final class GroupTypes {
 
     /** The types of the initial state or entity, its sealed families and its wrappers. */
     private final List<JavaType> states = new ArrayList<>();
+
+    private final Set<JavaType> rejections = new LinkedHashSet<>();
 
     private boolean entities;
     final CarrierTypes carriers = new CarrierTypes();
@@ -121,12 +124,12 @@ final class GroupTypes {
         });
         for (Class<?> command : kinds.requested()) {
             requireRelayable(command);
-            JavaType[] rejections = factory.constructType(command).findTypeParameters(Rejects.class);
+            JavaType[] rejected = factory.constructType(command).findTypeParameters(Rejects.class);
             for (JavaType carrier : carriers.add(
                     factory,
                     command,
                     requireAnswerable(replyOf.get(command)),
-                    requireAnswerable(rejections.length == 0 ? null : rejections[0]))) {
+                    requireAnswerable(rejected.length == 0 ? null : rejected[0]))) {
                 wrapped.put(carrier, "the request " + command.getSimpleName() + " or its answer");
                 actions.add(carrier);
                 commands.stream()
@@ -207,6 +210,11 @@ final class GroupTypes {
         declared.keySet().forEach(type -> classes.addAll(ReachableClasses.from(type)));
         wrapped.keySet().forEach(type -> classes.addAll(ReachableClasses.from(type)));
         return classes;
+    }
+
+    /** The types that logs and snapshots hold, which are all but queries and their replies. */
+    Stream<JavaType> stored() {
+        return Stream.of(states, actions, replies, rejections).flatMap(Collection::stream);
     }
 
     Set<JavaType> replies() {
@@ -311,6 +319,7 @@ final class GroupTypes {
             throw new IllegalArgumentException("The command " + command.getSimpleName()
                     + " does not declare its rejection type. Implement Rejects<E> with a specific E.");
         }
+        rejections.add(arguments[0]);
         add(arguments[0], "the rejection of " + command.getSimpleName());
     }
 

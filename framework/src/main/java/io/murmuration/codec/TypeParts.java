@@ -95,7 +95,7 @@ final class TypeParts {
     }
 
     /** Annotations may rename parts or ignore unknown ones, so their Java names say nothing about the bytes. */
-    private static boolean hasJacksonAnnotations(Class<?> type) {
+    static boolean hasJacksonAnnotations(Class<?> type) {
         return !InstanceFields.isJdk(type)
                 && Stream.<AnnotatedElement>concat(Stream.of(type), Stream.of(type.getDeclaredFields()))
                         .flatMap(element -> Stream.of(element.getAnnotations()))

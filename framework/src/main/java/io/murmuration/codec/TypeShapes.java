@@ -1,0 +1,140 @@
+package io.murmuration.codec;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.murmuration.actor.cbor.Aliases;
+import io.murmuration.actor.cbor.CborSerializer;
+import io.murmuration.codec.cbor.InstanceFields;
+import io.murmuration.codec.cbor.Migration;
+import io.murmuration.codec.cbor.ReachableClasses;
+import io.murmuration.codec.cbor.SealedTypes;
+import io.murmuration.core.model.Codec;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Describes the application's stored types; see {@link Codec#typeShapes}. The text is stored. It comes from reflection
+ * and is sorted, so it depends neither on the JDK, on Jackson nor on the order of declarations. Immutable.
+ *
+ * <p>A shape is a word and its parts, separated by spaces: {@code record cents:long note:Optional<String>}, {@code enum
+ * LONG SHORT} or {@code sealed Card Cash}. The word {@code class} stands for all types whose fields need not be what is
+ * written, because annotations or a serializer decide that.
+ */
+final class TypeShapes {
+
+    /** Their types change with a library's version, or exist only in shards. */
+    private static final List<String> LIBRARIES = List.of(
+            "io.murmuration.machine.internal.",
+            "io.murmuration.sharding.shard.",
+            "com.fasterxml.jackson.",
+            "org.apache.pekko.",
+            "org.pcollections.",
+            "kotlin.",
+            "scala.");
+
+    private final Aliases aliases;
+    private final TypeFactory factory;
+    private final SortedMap<String, String> shapes = new TreeMap<>();
+    private final SortedMap<String, Integer> versions = new TreeMap<>();
+
+    /** {@code walked} has the classes that Jackson writes. Other plain classes are the internals of some type. */
+    TypeShapes(CborSerializer cbor, GroupTypes types, Set<Class<?>> walked) {
+        this.aliases = cbor.aliases();
+        this.factory = cbor.mapper().getTypeFactory();
+        Set<Class<?>> stored = new HashSet<>();
+        types.stored().forEach(root -> stored.addAll(ReachableClasses.from(root)));
+        stored.removeIf(type -> LIBRARIES.stream().anyMatch(type.getName()::startsWith));
+        for (Class<?> type : stored) {
+            boolean bound = types.bound().keySet().stream().anyMatch(each -> each.isTypeOrSuperTypeOf(type));
+            if (bound || type.isRecord() || walked.contains(type) || type.isEnum() || type.isSealed()) {
+                shapes.put(aliases.stored(type), shapeOf(type, bound));
+            }
+        }
+        Set<String> names = stored.stream().map(Class::getName).collect(Collectors.toSet());
+        for (Migration migration : cbor.migrations().all()) {
+            if (migration.current() > 1
+                    && IntStream.rangeClosed(1, migration.current())
+                            .anyMatch(from -> names.contains(migration.className(from)))) {
+                versions.put(aliases.names(migration.type()).get(0), migration.current());
+            }
+        }
+    }
+
+    Map<String, String> shapes() {
+        return Collections.unmodifiableMap(shapes);
+    }
+
+    /** Version 1 is left out, because data without a migration has that version too. */
+    Map<String, Integer> versions() {
+        return Collections.unmodifiableMap(versions);
+    }
+
+    private String shapeOf(Class<?> type, boolean bound) {
+        if (type.isEnum()) {
+            return line(
+                    "enum",
+                    Stream.of(type.getFields()).filter(Field::isEnumConstant).map(this::nameOf));
+        }
+        if (SealedTypes.isFamily(type) && Modifier.isAbstract(type.getModifiers())) {
+            return line("sealed", membersOf(type).map(this::nameOf).distinct());
+        }
+        try {
+            JavaType owner = factory.constructType(type);
+            return line(
+                    type.isRecord() && !bound && !TypeParts.hasJacksonAnnotations(type) ? "record" : "class",
+                    InstanceFields.of(type).readable().stream()
+                            .filter(field -> !field.isSynthetic() && !Modifier.isTransient(field.getModifiers()))
+                            .map(field -> nameOf(field) + ":"
+                                    + nameOf(factory.resolveMemberType(
+                                            field.getGenericType(),
+                                            owner.findSuperType(field.getDeclaringClass())
+                                                    .getBindings()))));
+        } catch (LinkageError | TypeNotPresentException | IllegalArgumentException unresolvable) {
+            return "class"; // an optional dependency is missing, which its serializer does not need
+        }
+    }
+
+    /** Unlike {@link SealedTypes#members}, it accepts equal simple names, as another serializer may. */
+    private static Stream<Class<?>> membersOf(Class<?> type) {
+        return SealedTypes.isFamily(type)
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(TypeShapes::membersOf)
+                : Stream.of(type);
+    }
+
+    private static String line(String word, Stream<String> parts) {
+        return Stream.concat(Stream.of(word), parts.sorted()).collect(Collectors.joining(" "));
+    }
+
+    private String nameOf(Field field) {
+        JsonProperty renamed = field.getAnnotation(JsonProperty.class);
+        String name = renamed == null || renamed.value().isEmpty()
+                ? aliases.stored(field.getDeclaringClass(), field.getName())
+                : renamed.value();
+        return name.replaceAll("[\\s:]", "_");
+    }
+
+    private String nameOf(Class<?> type) {
+        return aliases.memberNames(type).get(0);
+    }
+
+    private String nameOf(JavaType type) {
+        if (type.isArrayType()) {
+            return nameOf(type.getContentType()) + "[]";
+        }
+        String arguments = type.getBindings().getTypeParameters().stream()
+                .map(this::nameOf)
+                .collect(Collectors.joining(","));
+        return nameOf(type.getRawClass()) + (arguments.isEmpty() ? "" : "<" + arguments + ">");
+    }
+}
