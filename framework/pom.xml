@@ -22,7 +22,7 @@
     <dependency>
       <groupId>io.murmuration</groupId>
       <artifactId>murmuration-persistence</artifactId>
-      <!-- The journal and snapshot store that reference.conf names by default. The framework's code imports it only for metrics and the checks of Pekko. -->
+      <!-- The journal and snapshot store that reference.conf names by default. The framework's code imports it only for metrics, offline replays and the checks of Pekko. -->
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

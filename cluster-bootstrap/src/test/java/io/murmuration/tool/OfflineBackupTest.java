@@ -10,7 +10,7 @@ import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
-import io.murmuration.tool.backup.BackupManifest;
+import io.murmuration.sharding.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,26 +1,15 @@
 package io.murmuration.testkit;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.murmuration.Group;
-import io.murmuration.Murmuration;
-import io.murmuration.actor.group.OfflineReplay;
-import io.murmuration.core.apply.ResultTracker;
-import io.murmuration.core.model.Codec;
+import io.murmuration.actor.group.DirectoryReplay;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.persistence.JournalInspection;
 import io.murmuration.persistence.StorageException;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardGroups;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Checks that this build reads a node's data directory and replays it with the results that the node has stored. It
@@ -30,13 +19,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * @since 0.4.0
  */
 public final class ReplayTestKit {
-    private static final String OVERRIDES = """
-            murmuration.journal-plugin = murmuration.journal
-            murmuration.snapshot-plugin = murmuration.snapshot-store
-            murmuration.accept-changed-replay = []
-            pekko.loglevel = WARNING
-            """;
-
     private ReplayTestKit() {}
 
     /**
@@ -78,60 +60,16 @@ public final class ReplayTestKit {
     }
 
     private static Result check(Path directory, String name, List<Group<?>> groups) {
-        try (JournalInspection original = JournalInspection.of(directory);
-                DirectoryCopy copy = DirectoryCopy.of(original.folder())) {
-            ActorSystem<Void> system =
-                    ActorSystem.create(Behaviors.empty(), "murmuration-replay", settings(original.node(), copy));
-            try {
-                return replay(system, groups, "\"" + name + "\" in " + directory);
-            } finally {
-                system.terminate();
-                system.getWhenTerminated().toCompletableFuture().join();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot copy " + directory + " to a temporary directory.", e);
+        String what = "\"" + name + "\" in " + directory;
+        DirectoryReplay replay =
+                DirectoryReplay.run(directory, groups, Thread.currentThread().getContextClassLoader());
+        RuntimeException failure = replay.failure();
+        if (failure != null) {
+            throw new AssertionError("This build cannot replay " + what + ". " + failure.getMessage(), failure);
         }
-    }
-
-    private static Config settings(String node, DirectoryCopy copy) throws IOException {
-        return ConfigFactory.parseMap(Map.of(
-                        "murmuration.node",
-                        node,
-                        "murmuration.members",
-                        List.of(node),
-                        "murmuration.data-dir",
-                        copy.path().toString(),
-                        "murmuration.entities.storage",
-                        copy.hasNameEnding(".checkpoint") ? "disk" : "heap"))
-                .withFallback(ConfigFactory.parseString(OVERRIDES))
-                .withFallback(ProductionCodec.localSettings());
-    }
-
-    private static Result replay(ActorSystem<?> system, List<Group<?>> groups, String what) {
-        Codec codec = Murmuration.codec(system, groups.get(0));
-        boolean found = false;
-        long commands = 0;
-        boolean typesChanged = false;
-        for (Group<?> group : groups) {
-            ResultTracker results;
-            try {
-                results = OfflineReplay.run(system, group, codec);
-            } catch (RuntimeException failure) {
-                throw new AssertionError("This build cannot replay " + what + ". " + failure.getMessage(), failure);
-            }
-            if (results != null) {
-                found = true;
-                commands += results.compared();
-                typesChanged |= results.typesChanged();
-            }
+        if (replay.commands() == 0) {
+            throw new AssertionError(replay.whyEmpty(what));
         }
-        if (!found) {
-            throw new AssertionError("There is no replica of " + what + ". Check the name and the directory.");
-        }
-        if (commands == 0) {
-            throw new AssertionError("There is nothing to compare for " + what + ". Copy the directory of a node that"
-                    + " has applied commands at feature level 6 or higher since its last snapshot.");
-        }
-        return new Result(commands, typesChanged);
+        return new Result(replay.commands(), replay.typesChanged());
     }
 }

@@ -2,6 +2,7 @@ package io.murmuration.tool.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.murmuration.tool.backup;
 
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.CommandException;
 import java.io.Closeable;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Predecessors;
 import io.murmuration.core.model.RestorePoint;
 import io.murmuration.core.model.table.TablePrefix;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.ByteProgress;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

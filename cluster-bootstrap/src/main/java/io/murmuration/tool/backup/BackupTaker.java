@@ -5,6 +5,7 @@ import io.murmuration.bootstrap.admin.json.GroupDocuments.BackupTaken;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.LocalService;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServiceList;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;

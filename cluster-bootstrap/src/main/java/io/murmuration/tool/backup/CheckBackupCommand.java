@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
 import io.murmuration.core.model.table.TablePrefix;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;

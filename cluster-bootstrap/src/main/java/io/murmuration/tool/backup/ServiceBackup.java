@@ -2,6 +2,7 @@ package io.murmuration.tool.backup;
 
 import io.murmuration.BackupInfo;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServicePlacement;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.client.NodeClient;
 import io.murmuration.tool.client.NodeClient.Response;

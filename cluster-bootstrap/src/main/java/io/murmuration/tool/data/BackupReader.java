@@ -15,14 +15,15 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
+import io.murmuration.data.BackupRows;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.spi.Relayed;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.sharding.shard.Mail;
 import io.murmuration.sharding.shard.ShardState;
-import io.murmuration.tool.backup.BackupManifest;
 import io.murmuration.tool.backup.BackupSource;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.CommandException;
@@ -97,7 +98,7 @@ final class BackupReader {
     }
 
     private Item.Shard note(BackupSource shard) throws IOException {
-        try (BackupRows rows = new BackupRows(shard)) {
+        try (BackupRows rows = new BackupRows(shard.file())) {
             Snapshot head = rows.head();
             if (layout.isSharded()) {
                 mail.note((ShardState<?>) codec.decodeState(head.state()));
@@ -115,8 +116,8 @@ final class BackupReader {
     }
 
     private void read(int shard, Item.Sink sink) throws IOException {
-        try (BackupRows rows = new BackupRows(shards.get(shard));
-                Garbage garbage = new Garbage(new BackupRows(shards.get(shard)))) {
+        try (BackupRows rows = new BackupRows(shards.get(shard).file());
+                Garbage garbage = new Garbage(new BackupRows(shards.get(shard).file()))) {
             Snapshot head = rows.head();
             Object state = codec.decodeState(head.state());
             if (!application.hasEntities()) {

@@ -1,9 +1,9 @@
 package io.murmuration.tool.recovery;
 
 import io.murmuration.BackupInfo;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.sharding.plan.NodeInfo;
 import io.murmuration.sharding.plan.Planner;
-import io.murmuration.tool.backup.BackupManifest;
 import io.murmuration.tool.backup.BackupSource;
 import io.murmuration.tool.cli.ByteProgress;
 import io.murmuration.tool.cli.Output;

@@ -24,12 +24,13 @@ import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableWriter;
+import io.murmuration.data.BackupRows;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.sharding.shard.ShardGroups;
-import io.murmuration.tool.backup.BackupManifest;
 import io.murmuration.tool.backup.BackupSource;
 import io.murmuration.tool.cli.ByteProgress;
 import java.io.IOException;
@@ -177,7 +178,8 @@ final class FoldedService {
                             BackupManifest.groupNames(layout.name(), layout.shards())
                                     .get(shard))
                     : backup;
-            try (BackupRows rows = new BackupRows(BackupSource.check(file, new ByteProgress(line -> {})))) {
+            try (BackupRows rows = new BackupRows(
+                    BackupSource.check(file, new ByteProgress(line -> {})).file())) {
                 Image<?> image = Image.of(rows.head(), codec);
                 RowTable table = RowTable.empty(codec);
                 for (Row row = rows.next(); row != null; row = rows.next()) {

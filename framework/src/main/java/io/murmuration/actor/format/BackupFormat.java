@@ -103,6 +103,18 @@ public final class BackupFormat {
         }
     }
 
+    /** Opens a file that {@link #read} has checked, at the first byte of its snapshot. */
+    public static InputStream openSnapshot(Path file) throws IOException {
+        InputStream in = open(file);
+        try {
+            var unused = header(in, file);
+            return in;
+        } catch (IOException unusable) {
+            in.close();
+            throw unusable;
+        }
+    }
+
     private static InputStream open(Path file) throws IOException {
         if (Files.isDirectory(file)) {
             throw new IOException(file + " is a directory, not a backup file.");

@@ -1,14 +1,13 @@
-package io.murmuration.tool.backup;
+package io.murmuration.sharding.backup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.BackupInfo;
 import io.murmuration.sharding.ShardedGroup;
-import io.murmuration.tool.cli.Output;
-import io.murmuration.tool.client.RemoteCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the files that form one backup of a sharded service. Its JSON is a stored format.
@@ -50,7 +50,26 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
         return groups.size() - 1;
     }
 
-    long bytes() {
+    /** The file of each shard, by number. */
+    public List<Path> shardFiles(Path directory) {
+        return groups.subList(0, shards()).stream()
+                .map(info -> file(directory, id, info.group()))
+                .toList();
+    }
+
+    /** Says why a definition cannot run on this service's groups, and what to do; null if it can. */
+    public @Nullable String mismatch(ShardedGroup<?> build) {
+        if (build.name().equals(service)
+                && build.shards() == shards()
+                && build.replicationFactor() == replicationFactor) {
+            return null;
+        }
+        return "The backup is of the service " + service + " with " + shards() + " shards of " + replicationFactor
+                + " replicas, but this release defines " + build.name() + " with " + build.shards() + " shards of "
+                + build.replicationFactor() + ". Undo that, or move the data with murmuration restore --shards.";
+    }
+
+    public long bytes() {
         return groups.stream().mapToLong(BackupInfo::bytes).sum();
     }
 
@@ -63,7 +82,8 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
     }
 
     public ObjectNode json() {
-        ObjectNode json = Output.object()
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
                 .put("format", FORMAT)
                 .put("backup", id.toString())
                 .put("service", service)
@@ -74,7 +94,7 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
         return json;
     }
 
-    static void put(ObjectNode json, BackupInfo info) {
+    public static void put(ObjectNode json, BackupInfo info) {
         json.put("group", info.group()).put("groupId", info.groupId()).put("index", info.index());
         json.put("taken", info.taken().toString()).put("bytes", info.bytes());
     }
@@ -106,7 +126,7 @@ public record BackupManifest(UUID id, String service, int replicationFactor, Lis
         int shards = json.path("shards").asInt();
         int factor = json.path("replicationFactor").asInt();
         if (json.path("format").asInt() != FORMAT
-                || !RemoteCommand.isGroupName(service)
+                || !service.matches("[A-Za-z0-9_-]{1,64}")
                 || shards < 1
                 || shards > ShardedGroup.SHARDS_MAX
                 || factor < 1

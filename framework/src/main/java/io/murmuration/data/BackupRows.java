@@ -1,36 +1,42 @@
-package io.murmuration.tool.data;
+package io.murmuration.data;
 
+import io.murmuration.actor.format.BackupFormat;
 import io.murmuration.actor.format.SnapshotFormat;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableReader;
-import io.murmuration.tool.backup.BackupSource;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.io.PushbackInputStream;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the snapshot in a checked backup file: its head, and then one row at a time. Not thread-safe. */
-final class BackupRows implements Closeable {
-    private final InputStream in;
+public final class BackupRows implements Closeable {
+    private final PushbackInputStream in;
     private final boolean hasTable;
     private final ArrayDeque<Row> parsed = new ArrayDeque<>();
     private final TableReader reader = new TableReader(parsed::add);
     private final byte[] buffer = new byte[64 << 10];
 
-    BackupRows(BackupSource backup) throws IOException {
-        hasTable = backup.table() != null;
-        in = Channels.newInputStream(
-                FileChannel.open(backup.file()).position(backup.info().bytes() - backup.snapshotBytes()));
+    public BackupRows(Path file) throws IOException {
+        in = new PushbackInputStream(BackupFormat.openSnapshot(file));
+        int version = in.read();
+        in.unread(version);
+        hasTable = version == TableEnvelope.VERSION;
+    }
+
+    /** Whether the snapshot has entities or a feed. */
+    public boolean hasTable() {
+        return hasTable;
     }
 
     /** May be called once, before any row is read. */
-    Snapshot head() throws IOException {
+    public Snapshot head() throws IOException {
         if (!hasTable) {
             Blocks.Builder whole = new Blocks.Builder(Long.MAX_VALUE);
             for (byte[] block = in.readNBytes(Blocks.BLOCK_BYTES);
@@ -48,8 +54,7 @@ final class BackupRows implements Closeable {
     }
 
     /** Returns null after the last row. */
-    @Nullable
-    Row next() throws IOException {
+    public @Nullable Row next() throws IOException {
         boolean more = hasTable;
         while (more && parsed.isEmpty()) {
             more = feed();

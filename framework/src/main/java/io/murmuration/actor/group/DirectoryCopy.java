@@ -1,4 +1,4 @@
-package io.murmuration.testkit;
+package io.murmuration.actor.group;
 
 import io.murmuration.persistence.directory.Storage;
 import java.io.IOException;

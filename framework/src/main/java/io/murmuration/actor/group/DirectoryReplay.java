@@ -1,0 +1,102 @@
+package io.murmuration.actor.group;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.Group;
+import io.murmuration.codec.GroupCodec;
+import io.murmuration.codec.SerializationSettings;
+import io.murmuration.core.apply.ResultTracker;
+import io.murmuration.core.model.Codec;
+import io.murmuration.persistence.JournalInspection;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcome of an {@link OfflineReplay} of some groups, on a temporary copy of a data directory.
+ *
+ * @param found whether the directory has a replica of any of them
+ * @param commands how many folds were compared
+ * @param failure why a replica would not start, or null
+ */
+public record DirectoryReplay(
+        boolean found,
+        long commands,
+        boolean typesChanged,
+        @Nullable RuntimeException failure) {
+
+    private static final String OVERRIDES = """
+            murmuration.journal-plugin = murmuration.journal
+            murmuration.snapshot-plugin = murmuration.snapshot-store
+            murmuration.accept-changed-replay = []
+            pekko.loglevel = WARNING
+            """;
+
+    /** Replays groups that have the same types, with the classes and the configuration of a class loader. */
+    public static DirectoryReplay run(Path directory, List<Group<?>> groups, ClassLoader loader) {
+        try (JournalInspection original = JournalInspection.of(directory);
+                DirectoryCopy copy = DirectoryCopy.of(original.folder())) {
+            Config settings = settings(original.node(), copy).withFallback(SerializationSettings.of(loader));
+            ActorSystem<Void> system = ActorSystem.create(
+                    Behaviors.empty(),
+                    "murmuration-replay",
+                    BootstrapSetup.create(settings).withClassloader(loader));
+            try {
+                return replay(system, groups);
+            } finally {
+                system.terminate();
+                system.getWhenTerminated().toCompletableFuture().join();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot copy " + directory + " to a temporary directory.", e);
+        }
+    }
+
+    private static Config settings(String node, DirectoryCopy copy) throws IOException {
+        return ConfigFactory.parseMap(Map.of(
+                        "murmuration.node",
+                        node,
+                        "murmuration.members",
+                        List.of(node),
+                        "murmuration.data-dir",
+                        copy.path().toString(),
+                        "murmuration.entities.storage",
+                        copy.hasNameEnding(".checkpoint") ? "disk" : "heap"))
+                .withFallback(ConfigFactory.parseString(OVERRIDES));
+    }
+
+    private static DirectoryReplay replay(ActorSystem<?> system, List<Group<?>> groups) {
+        Codec codec = GroupCodec.forGroup(system, groups.get(0));
+        boolean found = false;
+        long commands = 0;
+        boolean typesChanged = false;
+        for (Group<?> group : groups) {
+            ResultTracker results;
+            try {
+                results = OfflineReplay.run(system, group, codec);
+            } catch (RuntimeException failure) {
+                return new DirectoryReplay(true, commands, typesChanged, failure);
+            }
+            if (results != null) {
+                found = true;
+                commands += results.compared();
+                typesChanged |= results.typesChanged();
+            }
+        }
+        return new DirectoryReplay(found, commands, typesChanged, null);
+    }
+
+    /** Says why no command was compared, and what to do. */
+    public String whyEmpty(String what) {
+        return found
+                ? "There is nothing to compare for " + what + ". Copy the directory of a node that has applied"
+                        + " commands at feature level 6 or higher since its last snapshot."
+                : "There is no replica of " + what + ". Check the name and the directory.";
+    }
+}
