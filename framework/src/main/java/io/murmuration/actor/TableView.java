@@ -4,6 +4,7 @@ import io.murmuration.actor.table.TableEngine.CacheUse;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
+import io.murmuration.core.apply.schema.SchemaFinding;
 import io.murmuration.machine.internal.IndexProgress;
 import java.util.List;
 import java.util.function.Supplier;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
  * @param cache the cache that all tables of the node share
  * @param unreadable the finding about entities that this release cannot decode, or empty
  * @param building the indices that are being built
+ * @param schema the findings about undeclared data and indices
  */
 public record TableView(
         boolean onDisk,
@@ -29,14 +31,20 @@ public record TableView(
         boolean full,
         CacheUse cache,
         String unreadable,
-        List<IndexProgress> building) {
+        List<IndexProgress> building,
+        List<SchemaFinding> schema) {
 
     /** Describes a table without blocking. {@code cache} is called only for a table on disk. */
     public static TableView of(
-            RowTable table, Supplier<CacheUse> cache, String unreadable, List<IndexProgress> building) {
+            RowTable table,
+            Supplier<CacheUse> cache,
+            String unreadable,
+            List<IndexProgress> building,
+            List<SchemaFinding> schema) {
         Backing disk = table.backing();
         return disk == null
-                ? new TableView(false, table.size(), table.rowBytes(), 0, 0, false, CacheUse.NONE, unreadable, building)
+                ? new TableView(
+                        false, table.size(), table.rowBytes(), 0, 0, false, CacheUse.NONE, unreadable, building, schema)
                 : new TableView(
                         true,
                         table.size(),
@@ -46,7 +54,8 @@ public record TableView(
                         table.isFull() || disk.memory().waits(TableMemory.Use.CHANGES),
                         cache.get(),
                         unreadable,
-                        building);
+                        building,
+                        schema);
     }
 
     /** The value of {@code murmuration.entities.storage}. */

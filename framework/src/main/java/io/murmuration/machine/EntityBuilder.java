@@ -48,6 +48,7 @@ public final class EntityBuilder<E> {
     private final List<IndexSpec<?, ?>> indices = new ArrayList<>();
     private final List<Kind> others = new ArrayList<>();
     private final Set<Class<?>> ownCommands = new HashSet<>();
+    private final Set<String> dropping = new HashSet<>();
     private boolean hasOptions;
     private int version;
 
@@ -133,7 +134,7 @@ public final class EntityBuilder<E> {
     }
 
     /**
-     * Gives the entities of this kind a table. Keep it declared as long as it has rows.
+     * Gives the entities of this kind a table. A release that lacks a table with rows does not serve them.
      *
      * @param table the table
      * @return this builder
@@ -145,8 +146,8 @@ public final class EntityBuilder<E> {
     }
 
     /**
-     * Declares an index of this kind's entities, or of one of their tables. If a deployed release has them without it,
-     * it needs {@link Index#addedIn}.
+     * Declares an index of this kind's entities, or of one of their tables. A running service builds it in the
+     * background once all members declare it.
      *
      * @param index the index
      * @return this builder
@@ -161,29 +162,73 @@ public final class EntityBuilder<E> {
      * Adds another kind of entity, with its own keys, commands, queries and tables. Its folds can send commands to all
      * kinds.
      *
-     * @param name 1 to 64 letters, digits, hyphens and underscores; it is stored, so it cannot be changed
+     * @param name 1 to 64 letters, digits, hyphens and underscores; it is stored, so a rename needs
+     *     {@link #kind(String, String, EntityBuilder)}
      * @param kind its declarations as they are now. Versions, limits and further kinds belong on this builder
      * @return this builder
      * @throws IllegalArgumentException if the name is invalid, a command has no fold, or one belongs to two kinds
      * @since 0.4.0
      */
     public EntityBuilder<E> kind(String name, EntityBuilder<?> kind) {
+        return kind(name, name, kind);
+    }
+
+    /**
+     * Adds a kind that was renamed. Its entities and timers stay under the name that it had first, so nothing is
+     * copied, and a rollback keeps working.
+     *
+     * @param name its current name
+     * @param storedName its first name, also after further renames
+     * @param kind its declarations
+     * @return this builder
+     * @throws IllegalArgumentException as described for {@link #kind(String, EntityBuilder)}
+     * @since 0.5.0
+     */
+    public EntityBuilder<E> kind(String name, String storedName, EntityBuilder<?> kind) {
         Kinds.requireName("kind", name);
+        Kinds.requireName("kind", storedName);
         require(
                 !kind.hasOptions && kind.others.isEmpty(),
                 "The kind " + name + " has options or kinds of its own. They apply to the whole machine, so move"
                         + " them to the builder of the first kind.");
         var unused = kind.machine.covering(kind.commands);
-        others.add(kind.named(name));
+        others.add(kind.named(storedName, name));
         kind.folds.forEach(this::addFold);
-        kind.queries.forEach((type, function) -> addAnswer(type, function.apply(name)));
+        kind.queries.forEach((type, function) -> addAnswer(type, function.apply(storedName)));
         queryKeys.putAll(kind.queryKeys);
         kind.effects.forEach(machine::emitting);
         return this;
     }
 
-    private Kind named(String name) {
-        return new Kind(name, initial, commands, key, tables, indices, answers);
+    /**
+     * Deletes a former table of this kind with all its rows, once all members ask for that. It cannot be undone, and
+     * the name cannot be used again. First stop using the table, and take a snapshot on every member.
+     *
+     * @param storedName the name that the table had first
+     * @return this builder
+     * @since 0.5.0
+     */
+    public EntityBuilder<E> droppingTable(String storedName) {
+        Kinds.requireName("table", storedName);
+        dropping.add(storedName);
+        return this;
+    }
+
+    /**
+     * Like {@link #droppingTable}, for a former kind with its entities, tables and timers.
+     *
+     * @param storedName the name that the kind had first
+     * @return this builder
+     * @since 0.5.0
+     */
+    public EntityBuilder<E> droppingKind(String storedName) {
+        Kinds.requireName("kind", storedName);
+        dropping.add("/" + storedName);
+        return this;
+    }
+
+    private Kind named(String storedName, String name) {
+        return new Kind(storedName, name, initial, commands, key, tables, indices, answers, dropping);
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // a function only receives its own queries and entities
@@ -389,8 +434,8 @@ public final class EntityBuilder<E> {
      * @throws IllegalArgumentException as described for {@link StateMachine.Builder#covering(Class)}
      */
     public StateMachine<Entities<E>> build() {
-        Kinds kinds =
-                new Kinds(Stream.concat(Stream.of(named("")), others.stream()).toList(), version);
+        Kinds kinds = new Kinds(
+                Stream.concat(Stream.of(named("", "")), others.stream()).toList(), version);
         List<Class<?>> families = new ArrayList<>();
         kinds.all().forEach(kind -> families.add(kind.commands()));
         folds.keySet()

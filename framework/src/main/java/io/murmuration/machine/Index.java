@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * element after the other. Null and an empty {@code Optional} leave the row out of the index. A value may take 1,024
  * bytes.
  *
- * <p>The function must never change its result for a stored row. To change it, remove the index and add another.
+ * <p>If the function changes its result for a stored row, reads of the index fail until an operator rebuilds it. To
+ * avoid that, add an index with another name, and remove this one later.
  *
  * @param <T> the type of a row or entity
  * @param <V> the type of the indexed value
@@ -34,8 +35,8 @@ public interface Index<T, V> {
     }
 
     /**
-     * {@return this index for a service that already runs} A group builds it in the background once it has activated
-     * the version, and refuses to read it until it is complete.
+     * {@return this index from a machine version on} That is needed only below feature level 7. A group builds it in
+     * the background once it has activated the version, and refuses to read it until it is complete.
      *
      * @param version a new {@linkplain EntityBuilder#version(int) machine version}
      */

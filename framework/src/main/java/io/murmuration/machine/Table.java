@@ -26,7 +26,18 @@ public interface Table<T> {
      * @param <T> the type of a row
      */
     static <T> Table<T> of(String name, Class<T> type) {
-        return new TableSpec<>(name, type);
+        return new TableSpec<>(name, type, name);
+    }
+
+    /**
+     * {@return this table after a rename} Its rows and indices stay under the name that it had first, so nothing is
+     * copied, and a rollback keeps working. Use the returned object everywhere.
+     *
+     * @param storedName its first name, also after further renames
+     * @since 0.5.0
+     */
+    default Table<T> formerly(String storedName) {
+        throw new UnsupportedOperationException("Create a table with Table.of.");
     }
 
     /**

@@ -11,14 +11,20 @@ import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.internal.IndexCheck;
+import io.murmuration.machine.internal.IndexSample;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.StoredRelations;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an {@link EntityScan} in the background whenever a replica gets a state, and reports the unreadable entities to
- * the other members, any of which may lead. Nothing waits for the scan. Not thread-safe.
+ * the other members, any of which may lead. Nothing waits for the scan, so it first checks a sample of each index. Not
+ * thread-safe.
  */
 final class EntityScanDriver {
     private final ReplicaId replica;
@@ -30,6 +36,7 @@ final class EntityScanDriver {
     private UnreadableKeys found = new UnreadableKeys(List.of());
     private Members membersBeforeRestart = Members.NONE;
     private @Nullable EntityScan scan;
+    private long scannedIndex;
     private boolean listed;
     private long sliceAt = Deadline.NEVER;
     private long reportAt = Deadline.NEVER;
@@ -52,9 +59,8 @@ final class EntityScanDriver {
             membersBeforeRestart = left.members();
         }
         RowTable table = core.hasState() ? RowTable.of(core.state()) : null;
-        if (table != null && table.size() > 0) {
-            scan = table.newScan();
-            sliceAt = node.nextTurn(host.nanos());
+        if (table != null) {
+            begin(table, Objects.requireNonNull(core.appliedState().schema()).kinds());
         }
         found = new UnreadableKeys(scan == null && core.hasState() ? List.of() : suspects);
         // Suspects hold a rollout until there is a state in which to check them.
@@ -63,6 +69,21 @@ final class EntityScanDriver {
             node.began(replica.group());
         }
         report();
+    }
+
+    private void begin(RowTable table, Kinds kinds) {
+        scannedIndex = core.applied().index();
+        distrust(IndexSample.mismatched(kinds, table));
+        if (table.size() > 0) {
+            scan = table.newScan(new IndexCheck(kinds, table), key -> kinds.declares(StoredRelations.nameOf(key)));
+            sliceAt = node.nextTurn(host.nanos());
+        }
+    }
+
+    private void distrust(List<String> indices) {
+        if (!indices.isEmpty()) {
+            core.appliedState().distrust(indices, scannedIndex);
+        }
     }
 
     void stop() {
@@ -111,6 +132,7 @@ final class EntityScanDriver {
             report();
         }
         if (slice.ended()) {
+            distrust(slice.failure() == null ? result.scan().mismatched() : List.of());
             stop();
         } else {
             sliceAt = node.nextTurn(host.nanos());

@@ -123,6 +123,10 @@ final class LeaderTasksDriver implements LeaderPort {
         tasks.cannotRead(member, keys, host.nanos());
     }
 
+    void schemaReport(Peer member, MachineRpc.SchemaReport report) {
+        tasks.schemaReport(member, report, host.nanos());
+    }
+
     void keySpace(Peer member, long bytes) {
         tasks.keySpace(member, bytes);
     }

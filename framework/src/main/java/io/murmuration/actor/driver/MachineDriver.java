@@ -28,6 +28,8 @@ import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.apply.leader.LeaderCounts;
 import io.murmuration.core.apply.leader.UnreadableValues;
+import io.murmuration.core.apply.schema.ReplicaSchema;
+import io.murmuration.core.apply.schema.SchemaFinding;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.MachineRpc;
@@ -116,8 +118,8 @@ public final class MachineDriver implements Port {
     /** Called once, before any message. */
     public void start() {
         perform(core.start());
-        leading.step();
         checkStoredValues();
+        leading.step();
         perform(memory.adjust(leading.latest()));
     }
 
@@ -201,7 +203,9 @@ public final class MachineDriver implements Port {
                 core.hasState(),
                 core.isPaused(),
                 leading.view(),
-                table == null ? null : TableView.of(table, cache, scan.sentence(), indicesBeingBuilt()),
+                table == null
+                        ? null
+                        : TableView.of(table, cache, scan.sentence(), indicesBeingBuilt(), schemaFindings()),
                 unreadable,
                 memory.view(),
                 feedView());
@@ -224,6 +228,15 @@ public final class MachineDriver implements Port {
     private List<IndexProgress> indicesBeingBuilt() {
         try {
             return IndexProgress.of(core.state());
+        } catch (TableFailed notedByTheTable) {
+            return List.of();
+        }
+    }
+
+    private List<SchemaFinding> schemaFindings() {
+        ReplicaSchema schema = core.appliedState().schema();
+        try {
+            return schema == null ? List.of() : SchemaFinding.of(schema);
         } catch (TableFailed notedByTheTable) {
             return List.of();
         }
@@ -313,6 +326,10 @@ public final class MachineDriver implements Port {
         }
         if (wire.body() instanceof MachineRpc.CannotRead report && replica.owns(wire)) {
             leading.cannotRead(wire.from(), report.keys());
+            return List.of();
+        }
+        if (wire.body() instanceof MachineRpc.SchemaReport report && replica.owns(wire)) {
+            leading.schemaReport(wire.from(), report);
             return List.of();
         }
         if (wire.body() instanceof MachineRpc.KeySpace space && replica.owns(wire)) {

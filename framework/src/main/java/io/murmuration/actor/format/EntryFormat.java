@@ -28,6 +28,7 @@ final class EntryFormat {
     private static final int ABORTED = 9;
     private static final int RESUME = 10;
     private static final int HELD = 11;
+    private static final int SCHEMA_CHANGED = 12;
 
     private EntryFormat() {}
 
@@ -95,10 +96,11 @@ final class EntryFormat {
     }
 
     /** Whether an entry has a kind of {@link FeatureLevel#KEPT_WORK}. */
-    static boolean hasHeldResult(List<Entry> entries) {
+    static boolean hasKeptWorkKind(List<Entry> entries) {
         for (int at = 0; at < entries.size(); at++) {
-            if (entries.get(at).payload() instanceof Payload.Held held
-                    && held.original() instanceof Payload.EffectCompleted) {
+            Payload payload = entries.get(at).payload();
+            if (payload instanceof Payload.SchemaChanged
+                    || (payload instanceof Payload.Held held && held.original() instanceof Payload.EffectCompleted)) {
                 return true;
             }
         }
@@ -165,6 +167,9 @@ final class EntryFormat {
             out.text(completed.key());
             out.uuid(completed.id());
             out.optional(completed.result(), ModelFormat::write);
+        } else if (payload instanceof Payload.SchemaChanged changed) {
+            out.octet(SCHEMA_CHANGED);
+            out.text(changed.change());
         } else if (payload instanceof Payload.RetentionSet set) {
             out.octet(RETENTION_SET);
             ManagedStateFormat.write(out, set.retention());
@@ -197,6 +202,7 @@ final class EntryFormat {
             case RESUME -> new Payload.Resume(in.text());
             case EFFECT_COMPLETED ->
                 new Payload.EffectCompleted(in.text(), in.uuid(), in.optional(ModelFormat::encoded));
+            case SCHEMA_CHANGED -> new Payload.SchemaChanged(in.text());
             case RETENTION_SET -> new Payload.RetentionSet(ManagedStateFormat.retention(in));
             default -> throw new MalformedException("Payload kind " + kind + " is unknown.");
         };

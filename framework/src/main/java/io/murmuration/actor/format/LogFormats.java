@@ -45,7 +45,7 @@ final class LogFormats {
                         .withNextVersionIf(message -> message.nonce() != Epoch.NO_NONCE)
                         .withNextVersionIf(message -> EntryFormat.hasManagedKind(message.entries()))
                         .withNextVersionIf(message -> EntryFormat.hasHeldTimer(message.entries()))
-                        .withNextVersionIf(message -> EntryFormat.hasHeldResult(message.entries())),
+                        .withNextVersionIf(message -> EntryFormat.hasKeptWorkKind(message.entries())),
                 Format.first("am", Matched.class, LogFormats::write, LogFormats::matched),
                 Format.first("ax", Mismatched.class, LogFormats::write, LogFormats::mismatched),
                 Format.first("ao", Outdated.class, LogFormats::write, LogFormats::outdated),
@@ -79,7 +79,23 @@ final class LogFormats {
                         "mk",
                         MachineRpc.KeySpace.class,
                         (out, report) -> out.number(report.bytes()),
-                        in -> new MachineRpc.KeySpace(in.number())));
+                        in -> new MachineRpc.KeySpace(in.number())),
+                Format.first(
+                        "ms",
+                        MachineRpc.SchemaReport.class,
+                        (out, report) -> {
+                            out.number(report.applied());
+                            out.flag(report.asks());
+                            List.of(report.indices(), report.dropping(), report.outdated(), report.mismatched())
+                                    .forEach(names -> out.list(names, BinaryOutput::text));
+                        },
+                        in -> new MachineRpc.SchemaReport(
+                                in.number(),
+                                in.flag(),
+                                in.list(BinaryInput::text),
+                                in.list(BinaryInput::text),
+                                in.list(BinaryInput::text),
+                                in.list(BinaryInput::text))));
     }
 
     /** {@return a format for each {@link SnapshotRpc}} */

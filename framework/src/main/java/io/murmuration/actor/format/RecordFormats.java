@@ -41,7 +41,7 @@ final class RecordFormats {
                         .withNextVersionIf(appended -> EntryFormat.hasFeatureLevel(appended.entries()))
                         .withNextVersionIf(appended -> EntryFormat.hasManagedKind(appended.entries()))
                         .withNextVersionIf(appended -> EntryFormat.hasHeldTimer(appended.entries()))
-                        .withNextVersionIf(appended -> EntryFormat.hasHeldResult(appended.entries())),
+                        .withNextVersionIf(appended -> EntryFormat.hasKeptWorkKind(appended.entries())),
                 new Format<>(
                                 "d",
                                 3,

@@ -13,7 +13,6 @@ import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.table.TableReader;
 import io.murmuration.core.model.table.TableWriter;
 import io.murmuration.machine.internal.Kinds;
-import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import java.util.ArrayList;
 import java.util.List;
@@ -250,11 +249,6 @@ public final class TableSnapshots implements AutoCloseable {
         }
         if (head.managed().rows() == null && table.size() == 0 && table.rowBytes() > 0) {
             throw notEntities();
-        }
-        try {
-            Kinds.of(entities.schema()).requireDeclared(table);
-        } catch (EntityRefused undeclared) {
-            throw new Codec.CodecException(String.valueOf(undeclared.getMessage()), undeclared);
         }
         return head.withState(EntityState.rewrapped(head.state(), entities.with(table)));
     }

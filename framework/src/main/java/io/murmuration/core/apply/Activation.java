@@ -33,6 +33,9 @@ final class Activation {
                     members.machineVersion());
             managed.version = members.machineVersion();
             state.history().version(managed.version);
+            if (state.schema() != null) {
+                state.schema().activated(managed.version);
+            }
             migration = upgrade == null ? null : migration(state, next, upgrade, rules);
         }
         // The reply is not hashed, so a later release may add an upgrade command that does nothing for this version.

@@ -6,6 +6,7 @@ import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedTable;
 import io.murmuration.core.apply.rows.ManagedRows;
 import io.murmuration.core.apply.rows.RowKeys;
+import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -19,6 +20,7 @@ import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.spi.EntityState;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,7 @@ public final class AppliedState<S> {
     private final EntryCounts counts = new EntryCounts();
     private final Evaluator<S> evaluator;
     private final EntryApplier applier;
+    private final @Nullable ReplicaSchema schema;
 
     private S state;
 
@@ -52,6 +55,7 @@ public final class AppliedState<S> {
     private Sessions sessions;
     private ManagedTables managed = new ManagedTables(ManagedState.EMPTY, rows);
     private @Nullable ResultTracker results;
+    private boolean wantsSnapshot;
 
     /** The initial state, at index 0. */
     public AppliedState(Blueprint<S> blueprint, Members base, S initial) {
@@ -65,6 +69,7 @@ public final class AppliedState<S> {
         this.feed = publishing == null || !blueprint.stored() ? null : new FeedRows(new FeedTable(store), publishing);
         this.evaluator = new Evaluator<>(blueprint, this);
         this.applier = new EntryApplier(this, codec::contents);
+        this.schema = EntityState.in(initial) == null ? null : new ReplicaSchema(blueprint.machine(), codec, store);
         store.replace(feed == null ? null : RowTable.empty(codec));
         replaceState(RowTable.encoding(initial, codec));
         configure(base);
@@ -83,11 +88,24 @@ public final class AppliedState<S> {
         if (next.command() == null) {
             applier.apply(next, null, answers);
         } else if (known == null) {
-            applier.apply(next, evaluator.evaluate(next), answers);
+            applier.apply(next, evaluate(next), answers);
         } else {
             evaluator.showToObservers(known);
             applier.apply(next, known, answers);
         }
+    }
+
+    private Change evaluate(PreparedEntry next) {
+        Change change;
+        try {
+            change = evaluator.evaluate(next);
+        } catch (FoldFailed failure) {
+            throw SchemaEntries.explained(failure, this, next.index());
+        }
+        if (schema != null && schema.misplaces(change.edits())) {
+            throw FoldFailed.misreads(blueprint.group(), next.index(), schema.suspects(), null);
+        }
+        return change;
     }
 
     void begin(long index, LogTime now) {
@@ -115,6 +133,9 @@ public final class AppliedState<S> {
             if (wrapped != null && wrapped.holdsLargeWrite()) {
                 store.replace(wrapped.withoutWrite());
             }
+        }
+        if (schema != null) {
+            schema.written(edits, next.index());
         }
         history.add(
                 next.entry().id(),
@@ -147,10 +168,44 @@ public final class AppliedState<S> {
     void configure(Members next) {
         members = next;
         rules = new LevelRules(next.featureLevel(), blueprint.isAlone());
-        foldRules = rules.ofFolds();
+        refreshRules();
     }
 
-    /** Replaces the state with a snapshot's. */
+    /** Also gives the rules to the current table, which queries read. */
+    void refreshRules() {
+        foldRules = rules.ofFolds().onReplica(schema == null ? Set.of() : schema.mismatched());
+        if (wrapped != null && !store.table().rules().mismatched().equals(foldRules.mismatched())) {
+            replaceTable(store.table().under(foldRules));
+        }
+    }
+
+    /** Refuses the readers of indices that a check of the state at a log index has found to differ from their rows. */
+    public void distrust(List<String> indices, long checkedAt) {
+        Objects.requireNonNull(schema).found(indices, checkedAt);
+        refreshRules();
+    }
+
+    void wantSnapshot() {
+        wantsSnapshot = true;
+    }
+
+    /** Returns true once after an entry has asked for a snapshot. */
+    boolean takeSnapshotRequest() {
+        boolean wanted = wantsSnapshot;
+        wantsSnapshot = false;
+        return wanted;
+    }
+
+    /** Null for a plain state. */
+    public @Nullable ReplicaSchema schema() {
+        return schema;
+    }
+
+    /**
+     * Replaces the state with a snapshot's.
+     *
+     * @throws FoldFailed if this release lacks its machine version, or would misread it
+     */
     public void restore(Image<?> image) {
         MachineVersions.requireImplemented(
                 blueprint.group(),
@@ -165,6 +220,12 @@ public final class AppliedState<S> {
         applied = image.last();
         kept.take(applied);
         time = image.time();
+        if (schema != null) {
+            schema.restored(applied.index(), image.managed().version());
+            if (blueprint.stored()) {
+                SchemaEntries.requireReadable(this, applied.index());
+            }
+        }
         configure(image.members());
         chain.restore(image.shape(), image.chain());
         history.restart(applied.index());

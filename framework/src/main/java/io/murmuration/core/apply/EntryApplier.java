@@ -12,6 +12,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.machine.internal.SchemaChange;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,9 @@ public final class EntryApplier {
             Activation.apply(state, next, set.members());
         } else if (payload instanceof Payload.RetentionSet set) {
             state.managed().keys.retain(set.retention());
+            chain.add(next, Kind.NO_OP, 0);
+        } else if (payload instanceof Payload.SchemaChanged changed) {
+            SchemaEntries.apply(SchemaChange.parse(changed.change()), state, next.index());
             chain.add(next, Kind.NO_OP, 0);
         } else if (payload instanceof Payload.NoOp) {
             chain.add(next, Kind.NO_OP, 0);

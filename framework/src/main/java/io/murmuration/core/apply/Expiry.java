@@ -3,6 +3,7 @@ package io.murmuration.core.apply;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.rows.RowKeys;
+import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.ManagedState;
@@ -10,6 +11,7 @@ import io.murmuration.core.model.admin.Holders;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.StoredRelations;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,13 @@ public final class Expiry {
             if (table != null
                     && state.managed().timers.get(Maintenance.INDEX.timer().key()) != null) {
                 return "It builds or drops an index.";
+            }
+            ReplicaSchema schema = state.schema();
+            if (table != null
+                    && schema != null
+                    && (!schema.indices().stale().isEmpty()
+                            || schema.dropped().stream().anyMatch(name -> StoredRelations.hasCells(table, name)))) {
+                return "It deletes a former index, table or kind.";
             }
             return hasExpiredAt(began) ? "It deletes expired events and idempotency keys." : null;
         };

@@ -3,10 +3,13 @@ package io.murmuration.core.apply;
 import io.murmuration.core.apply.entities.UnreadableEntity;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.Relayed;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,7 @@ public final class FoldFailed extends RuntimeException {
     private final String command;
     private final String problem;
     private boolean foldThrew;
+    private boolean schemaMismatch;
 
     /**
      * Creates the exception.
@@ -74,9 +78,34 @@ public final class FoldFailed extends RuntimeException {
                 null);
     }
 
+    /** Creates the exception for a release whose kinds, tables or types do not fit the stored ones. */
+    static FoldFailed misreads(String group, long index, List<String> differences, @Nullable Throwable symptom) {
+        FoldFailed failure = new FoldFailed(
+                group,
+                index,
+                "the stored schema",
+                "Group " + group + ": this release would misread the stored data. "
+                        + Remedy.named(String.join(" ", differences), group),
+                "This replica does not serve, and keeps its data. Stop the rollout, and roll this node back or deploy a corrected release.",
+                symptom);
+        failure.schemaMismatch = true;
+        return failure;
+    }
+
+    /** {@return whether this release would misread the stored data, so that a restart cannot help} */
+    public boolean schemaMismatch() {
+        return schemaMismatch;
+    }
+
+    /** Whether the fold has met an unreadable entity or a stale index, which the leader need not have. */
+    boolean isOfThisReplica() {
+        Throwable refusal = getCause();
+        return unreadableEntity() != null || (refusal != null && refusal.getCause() instanceof IndexNotReady);
+    }
+
     /** {@return whether this node does not implement the group's machine version} */
     public boolean machineTooOld() {
-        return getCause() == null;
+        return getCause() == null && !schemaMismatch;
     }
 
     /**
@@ -88,7 +117,7 @@ public final class FoldFailed extends RuntimeException {
      */
     public boolean needsSnapshot(MachineOptions options, Members members, String node) {
         return foldThrew
-                && (options.rejectsOnException() || unreadableEntity() != null)
+                && (options.rejectsOnException() || isOfThisReplica())
                 && members.everyone().anyMatch(peer -> !peer.node().equals(node));
     }
 

@@ -76,6 +76,11 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.KEPT_WORK;
     }
 
+    /** Whether a state of entities has a description, and each replica derives its own index entries. */
+    public boolean storesSchema() {
+        return level >= FeatureLevel.KEPT_WORK;
+    }
+
     FoldRules ofFolds() {
         return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.KEPT_WORK));
     }

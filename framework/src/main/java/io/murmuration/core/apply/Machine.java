@@ -188,7 +188,7 @@ public final class Machine<S> {
         List<Effect> notices = new ArrayList<>(0);
         EntryId before = applied();
         RuntimeException failure = foldSlice(answers, notices);
-        if (failure instanceof Diverged) {
+        if (failure instanceof Diverged || (failure instanceof FoldFailed fold && fold.schemaMismatch())) {
             // Send no replies from a diverged state, not even for earlier entries of this slice.
             backlog.clear();
             continues = false;
@@ -609,10 +609,13 @@ public final class Machine<S> {
             }
             backlog.remove();
             trigger.folded(next.entry().size());
+            if (appliedState.takeSnapshotRequest()) {
+                trigger.want();
+            }
             ResultTracker results = appliedState.results();
             Diverged rewritten = results == null ? null : results.applied(trigger, notices);
             if (rewritten != null) {
-                return rewritten;
+                return SchemaEntries.explained(rewritten, appliedState, rewritten.index());
             }
             if (next.entry().index() % hashEvery == 0) {
                 Diverged diverged = compare(notices);

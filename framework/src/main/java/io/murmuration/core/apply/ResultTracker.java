@@ -68,13 +68,18 @@ public final class ResultTracker {
         return state.rules().checksReplay();
     }
 
+    /** The leader describes the schema before its first result at this level. */
+    private boolean hasLocalIndices() {
+        return state.rules().storesSchema();
+    }
+
     void folded(Change change) {
         foldedAt = change.meta().index();
         Change.Decoded fold = change.decoded();
         if (change.sums() != null) {
             sums.addAll(change.sums());
         } else if (fold != null && isActive()) {
-            sums.folded(foldedAt, fold.command(), fold.result());
+            sums.folded(foldedAt, fold.command(), fold.result(), hasLocalIndices());
         }
         if (fold != null && isChecking()) {
             check.folded(fold.command());
@@ -88,7 +93,7 @@ public final class ResultTracker {
             return null;
         }
         ResultSums own = new ResultSums(digests);
-        own.folded(change.meta().index(), change.fold().command(), change.fold().result());
+        own.folded(change.meta().index(), change.fold().command(), change.fold().result(), hasLocalIndices());
         return own;
     }
 
@@ -167,7 +172,7 @@ public final class ResultTracker {
         state.fold(entry, null);
         Diverged changed = check.applied(entry.index(), sums, state.state());
         if (changed != null) {
-            throw changed;
+            throw SchemaEntries.explained(changed, state, entry.index());
         }
     }
 

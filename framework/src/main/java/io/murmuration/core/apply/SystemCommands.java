@@ -19,6 +19,7 @@ final class SystemCommands {
         return switch (intervention.kind()) {
             case PROJECTION -> projection(intervention.target(), state, next);
             case PURGE -> state.expiry().purge(now);
+            case REBUILD_INDEX -> SchemaEntries.rebuild(intervention.target(), state, next.index());
             case RETRY_TIMER -> timer(intervention.target(), false, tables.timers);
             case DISCARD_TIMER -> timer(intervention.target(), true, tables.timers);
             case RETRY_TIMERS -> retryAll(tables.timers);

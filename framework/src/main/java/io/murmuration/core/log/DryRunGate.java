@@ -29,7 +29,7 @@ final class DryRunGate {
 
     DryRun request(List<Entry> entries) {
         waiting = true;
-        return new DryRun(++number, entries, continues);
+        return new DryRun(++number, entries, continues, true);
     }
 
     void expectBy(long deadline) {

@@ -137,6 +137,7 @@ final class Leader {
                         .allMatch(payload -> payload instanceof NoOp
                                 || payload instanceof MembersSet
                                 || payload instanceof Payload.OpenSession
+                                || payload instanceof Payload.SchemaChanged
                                 || payload instanceof Payload.RetentionSet);
     }
 
@@ -402,7 +403,11 @@ final class Leader {
             dryRun.discard();
             return;
         }
-        append(DryRunGate.decided(takeBatch(result.count()), result), now);
+        if (result.first() != null) {
+            proposals.addFirst(result.first(), millisAt(now));
+        } else {
+            append(DryRunGate.decided(takeBatch(result.count()), result), now);
+        }
         flush(now);
     }
 

@@ -237,6 +237,14 @@ final class Proposals {
         enqueue(new Copy("", MACHINE, 0, millis, List.of(), payloads));
     }
 
+    /** Queues an entry of the Machine before all others. No dry run may be in flight. */
+    void addFirst(Payload payload, long millis) {
+        Copy copy = new Copy(
+                "", MACHINE, 0, queue.isEmpty() ? millis : queue.element().millis, List.of(), List.of(payload));
+        queue.addFirst(copy);
+        count(copy, 1);
+    }
+
     /** Returns what {@link #take} would, and leaves it in the queue. */
     List<Entry> peek(long lastIndex, long term, long bytesMax, int countMax) {
         List<Entry> batch = new ArrayList<>();

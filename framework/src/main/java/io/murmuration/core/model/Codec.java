@@ -1,6 +1,7 @@
 package io.murmuration.core.model;
 
 import io.murmuration.core.model.hash.Digest;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -324,6 +325,37 @@ public interface Codec {
      */
     default long contents(Encoded command) {
         return 0;
+    }
+
+    /**
+     * Returns the name under which a class is stored, which an alias keeps across renames.
+     *
+     * @param type any class
+     * @return its stored name
+     * @since 0.5.0
+     */
+    default String storedName(Class<?> type) {
+        return type.getName();
+    }
+
+    /**
+     * Describes the application's stored types, alike in every JVM.
+     *
+     * @return one line of fields, constants or members for each stored name
+     * @since 0.5.0
+     */
+    default Map<String, String> typeShapes() {
+        return Map.of();
+    }
+
+    /**
+     * Returns the versions in which this release writes its migrated types.
+     *
+     * @return the version for each stored name; a type that is absent has version 1
+     * @since 0.5.0
+     */
+    default Map<String, Integer> migrationVersions() {
+        return Map.of();
     }
 
     /** Thrown when a value cannot be encoded or decoded. */

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the leader's Machine to fold entries that Log has not appended yet.
@@ -11,8 +12,14 @@ import java.util.TreeMap;
  * @param number identifies the request within the term
  * @param entries the entries that would follow the end of the log; at least one
  * @param continues whether the log ends with the entries of the previous result
+ * @param mayPrepend whether the result may ask for another entry first
  */
-public record DryRun(long number, List<Entry> entries, boolean continues) {
+public record DryRun(long number, List<Entry> entries, boolean continues, boolean mayPrepend) {
+    /** A request whose entries have their final indices. */
+    public DryRun(long number, List<Entry> entries, boolean continues) {
+        this(number, entries, continues, false);
+    }
+
     public DryRun {
         entries = List.copyOf(entries);
     }
@@ -24,16 +31,27 @@ public record DryRun(long number, List<Entry> entries, boolean continues) {
 
     /** Creates the result for the first {@code count} entries. */
     public Result result(int count, Map<Long, Payload> replaced) {
-        return new Result(entries.get(0).term(), number, count, replaced);
+        return new Result(entries.get(0).term(), number, count, replaced, null);
+    }
+
+    /** Creates the result that has folded nothing, because another entry must precede these. */
+    public Result after(Payload first) {
+        return new Result(entries.get(0).term(), number, 0, Map.of(), first);
     }
 
     /**
      * The result of a dry run.
      *
-     * @param count how many of the entries were folded and may be appended; at least one
+     * @param count how many of the entries were folded and may be appended
      * @param replaced by index, the {@link Payload.Aborted} or {@link Payload.Held} to log in place of an entry
+     * @param first the entry to put at the head of the queue if the count is 0, and otherwise null
      */
-    public record Result(long term, long number, int count, Map<Long, Payload> replaced) {
+    public record Result(
+            long term,
+            long number,
+            int count,
+            Map<Long, Payload> replaced,
+            @Nullable Payload first) {
         /** Copies the map in index order, so that a trace prints it alike in every JVM. */
         public Result {
             replaced = replaced.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(replaced));

@@ -39,6 +39,26 @@ public sealed interface MachineRpc extends Rpc {
     record KeySpace(long bytes) implements MachineRpc {}
 
     /**
+     * Tells the leader what the sender's release declares, and which of its indices are stale. Needs
+     * {@link FeatureLevel#KEPT_WORK}.
+     *
+     * @param applied the index of the state that it describes, by which a late report is recognized
+     * @param asks whether the other members should send theirs
+     * @param indices the ids of the declared indices
+     * @param dropping the tables and kinds that the release asks to delete
+     * @param outdated the indices that the sender has not maintained, or whose old entries it still has
+     * @param mismatched the indices that do not match its rows
+     */
+    record SchemaReport(
+            long applied,
+            boolean asks,
+            List<String> indices,
+            List<String> dropping,
+            List<String> outdated,
+            List<String> mismatched)
+            implements MachineRpc {}
+
+    /**
      * Asks a member's Machine to take the next step of a purge, and is repeated until that ends. It is sent only after
      * an entry of the purge is committed, which needs {@link FeatureLevel#CHECKED_REPLAY}.
      *

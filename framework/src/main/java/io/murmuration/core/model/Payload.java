@@ -1,5 +1,6 @@
 package io.murmuration.core.model;
 
+import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +97,18 @@ public sealed interface Payload {
         @Override
         public int size() {
             return SMALL + 3 * key.length() + (result == null ? 0 : result.size());
+        }
+    }
+
+    /**
+     * Changes the stored schema of a machine of entities, or its indices. Needs {@link FeatureLevel#KEPT_WORK}.
+     *
+     * @param change the text of a {@code SchemaChange}
+     */
+    record SchemaChanged(String change) implements Payload {
+        @Override
+        public int size() {
+            return SMALL + change.getBytes(StandardCharsets.UTF_8).length;
         }
     }
 

@@ -12,6 +12,10 @@ public record Batches(int inline, int rows, int entities, int skipped) {
     static final Batches DEFAULT = new Batches(16, 256, 64, 4_096);
     static final Batches SMALL = new Batches(1, 2, 2, 3);
 
+    int of(Relation relation) {
+        return relation.isTable() ? rows : entities;
+    }
+
     /** Marks the initial entity of a simulated machine, whose few rows should take several steps. */
     public interface Small {}
 }

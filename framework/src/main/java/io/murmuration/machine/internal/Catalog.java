@@ -3,8 +3,10 @@ package io.murmuration.machine.internal;
 import io.murmuration.machine.internal.CellKeys.Space;
 import io.murmuration.machine.internal.Cells.Cell;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,37 @@ record Catalog(int version, long rows, List<Stored> indices) {
     record Stored(String id, Phase phase, long done, String cursor) {
         Stored(String id, Phase phase) {
             this(id, phase, 0, "");
+        }
+
+        static Stored begun(String id, Relation relation, boolean empty) {
+            return empty
+                    ? new Stored(id, Phase.COMPLETE)
+                    : new Stored(id, Phase.BUILDING, 0, HexFormat.of().formatHex(relation.until()));
+        }
+
+        byte[] position() {
+            return HexFormat.of().parseHex(cursor);
+        }
+
+        /** Whether the build has still to reach a row. */
+        boolean awaits(byte[] key) {
+            return phase == Phase.BUILDING && Arrays.compareUnsigned(key, position()) < 0;
+        }
+
+        /** Passes on the next rows of a build. It descends, so that rows with rising keys cannot outrun it. */
+        Stored advanced(Cells cells, Relation relation, int limit, Consumer<Cell> indexing) {
+            int[] left = {limit};
+            Cell next = cells.scan(relation.from(), position(), true, row -> {
+                if (left[0]-- == 0) {
+                    return false;
+                }
+                indexing.accept(row);
+                return true;
+            });
+            return next == null
+                    ? new Stored(id, Phase.COMPLETE)
+                    : new Stored(
+                            id, Phase.BUILDING, done + limit, HexFormat.of().formatHex(CellKeys.after(next.key())));
         }
     }
 
@@ -95,14 +128,7 @@ record Catalog(int version, long rows, List<Stored> indices) {
         }
         for (IndexSpec<?, ?> declared : relation.indices().values()) {
             if (declared.existsIn(active) && find(declared.id) == null) {
-                next.add(
-                        empty
-                                ? new Stored(declared.id, Phase.COMPLETE)
-                                : new Stored(
-                                        declared.id,
-                                        Phase.BUILDING,
-                                        0,
-                                        HexFormat.of().formatHex(relation.until())));
+                next.add(Stored.begun(declared.id, relation, empty));
             }
         }
         return new Catalog(active, rows, next);
@@ -118,19 +144,45 @@ record Catalog(int version, long rows, List<Stored> indices) {
         return stored == null ? relation.isEmptyIn(cells) : stored.phase() == Phase.COMPLETE;
     }
 
+    /** Refuses a query or a dry run. A committed fold must not depend on when a check has ended. */
+    static void requireTrusted(Cells cells, String id) {
+        if (cells.rules().mismatched().contains(id)) {
+            throw StoredSchema.existsIn(cells)
+                    ? IndexNotReady.refusal(
+                            id, "The index " + id + " is not built correctly. " + IndexSpec.mismatch(id, true))
+                    : Refusals.of(IndexSpec.mismatch(id, false));
+        }
+    }
+
     /** Returns a declared index, or refuses the read if it may lack entries. */
     static IndexSpec<?, ?> requireComplete(Cells cells, Relation relation, String id) {
         IndexSpec<?, ?> index = relation.index(id);
         Catalog catalog = read(cells, relation);
         Stored stored = catalog.find(id);
         if (catalog.isComplete(id, relation, cells)) {
+            if (cells.cell(Space.STALE.key(id)).exists()) {
+                throw IndexNotReady.refusal(
+                        id, "The index " + id + " is not built on this replica, whose entries do not match its rows.");
+            }
             return index;
+        }
+        Cell problem = cells.cell(Space.PROBLEM.key(id));
+        if (problem.exists()) {
+            throw IndexNotReady.refusal(id, (String) problem.value());
         }
         if (stored != null && stored.phase() == Phase.BUILDING) {
             throw IndexNotReady.refusal(
                     id, catalog.progressOf(stored, relation, cells).sentence());
         }
-        if (stored != null || index.removed <= catalog.version()) {
+        StoredSchema schema = StoredSchema.read(cells);
+        if (schema != null
+                && (index.removed == Integer.MAX_VALUE || schema.indices().containsKey(id))) {
+            throw IndexNotReady.refusal(
+                    id,
+                    "The index " + id + " is not built. That begins once all members declare it"
+                            + (index.added == 0 ? "." : ", and machine version " + index.added + " is active."));
+        }
+        if (stored != null || schema != null || index.removed <= catalog.version()) {
             throw Refusals.of("The index " + id + " has been removed. Use another.");
         }
         if (index.added > Math.max(0, catalog.version())) {

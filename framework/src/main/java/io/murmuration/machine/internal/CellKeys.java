@@ -22,7 +22,7 @@ public final class CellKeys {
     /** The value of a cell whose key says everything. */
     static final String PRESENT = "+";
 
-    /** What a cell is for. Only rows hold the application's values; the others hold ASCII text. */
+    /** What a cell is for. Only rows hold the application's values; the others hold text. */
     enum Space {
         ROW(KeyPrefixes.ROW),
         CATALOG(KeyPrefixes.CATALOG),
@@ -30,7 +30,10 @@ public final class CellKeys {
         GARBAGE(KeyPrefixes.GARBAGE),
         SHARED_INDEX(KeyPrefixes.SHARED_INDEX),
         OWN_INDEX(KeyPrefixes.OWN_INDEX),
-        PENDING(KeyPrefixes.PENDING);
+        PENDING(KeyPrefixes.PENDING),
+        SCHEMA(KeyPrefixes.SCHEMA),
+        PROBLEM(KeyPrefixes.PROBLEM),
+        STALE(KeyPrefixes.STALE);
 
         private final byte code;
 

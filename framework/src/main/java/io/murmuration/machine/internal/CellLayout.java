@@ -94,6 +94,13 @@ public final class CellLayout {
             }
         }
 
+        /** Adds the catalogs, also of empty relations, and a description. */
+        public void finish(StoredSchema schema) {
+            schema.indices().values().forEach(name -> counts.putIfAbsent(kinds.relation(name), new long[1]));
+            cells.accept(StoredSchema.key(), schema.text().getBytes(UTF_8));
+            finish();
+        }
+
         /** Adds the catalogs. */
         public void finish() {
             counts.forEach((relation, rows) -> cells.accept(

@@ -3,6 +3,7 @@ package io.murmuration.machine.internal;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.CellKeys.Space;
 import io.murmuration.machine.internal.Cells.Cell;
+import io.murmuration.machine.spi.EntityRefused;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -10,18 +11,34 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Changes cells in one fold, and keeps indices and catalogs in step with them. Not thread-safe. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class CellWriter {
     /** What a change takes in the heap besides its key and value. */
     private static final int OVERHEAD_BYTES = 80;
 
-    private final Meta meta;
+    private final long logIndex;
+    private final int version;
     private final Map<String, Catalog> catalogs = new HashMap<>();
     private Cells cells;
     private long bytes;
+    private @Nullable Boolean described;
 
     CellWriter(Cells cells, Meta meta) {
+        this(cells, meta.index(), meta.version());
+    }
+
+    CellWriter(Cells cells, long logIndex, int version) {
         this.cells = cells;
-        this.meta = meta;
+        this.logIndex = logIndex;
+        this.version = version;
+    }
+
+    /** It costs a read, so the usual path of a write does not ask. */
+    boolean isDescribed() {
+        if (described == null) {
+            described = StoredSchema.existsIn(cells);
+        }
+        return described;
     }
 
     Cells cells() {
@@ -39,7 +56,7 @@ final class CellWriter {
 
     void set(Cell cell, @Nullable Object value) {
         if (value != null || cell.exists()) {
-            cells = cells.with(cell, value, meta.index());
+            cells = cells.with(cell, value, logIndex);
             bytes += OVERHEAD_BYTES + cell.key().length + cells.writtenBytes();
         }
     }
@@ -68,33 +85,70 @@ final class CellWriter {
     /** Updates the indices for a row or entity that is about to be replaced. */
     void reindex(Relation relation, Cell cell, @Nullable Object next) {
         if (next != null && !catalog(relation).exists() && !cell.exists() && relation.isEmptyIn(cells)) {
-            store(relation, Catalog.NONE.at(meta.version(), relation, true));
+            if (!isDescribed()) {
+                store(relation, Catalog.NONE.at(version, relation, true));
+            } else if (relation.isTable()) {
+                store(relation, new Catalog(version, 0, List.of()));
+            }
         }
-        List<Catalog.Stored> indices = catalog(relation).indices();
-        Object before = cell.exists() && !indices.isEmpty() ? cell.value() : null;
-        for (Catalog.Stored stored : indices) {
+        Object before = null;
+        for (Catalog.Stored stored : catalog(relation).indices()) {
+            if (!relation.indices().containsKey(stored.id()) && isDescribed()) {
+                continue; // The replica marks it when it applies the change.
+            }
+            before = before == null && cell.exists() ? cell.value() : before;
             if (stored.phase() != Catalog.Phase.DROPPING) {
                 IndexSpec<?, ?> index = relation.index(stored.id());
-                byte[] old = before == null ? null : index.storedSortKey(cell.key(), before);
-                byte[] now = next == null ? null : index.sortKey(cell.key(), next);
-                if (!Arrays.equals(old, now)) {
-                    setEntries(index.entries(cell.key(), old), null);
-                    addEntries(index, cell, now);
+                if (!stored.awaits(cell.key()) || !isDescribed()) {
+                    replaceEntries(index, cell, before, next);
+                } else if (next != null && cells.isDryRun() && (before == null || index.takes(cell.key(), before))) {
+                    // No further row may block the build, but one that does remains writable.
+                    var unused = index.sortKey(cell.key(), next);
                 }
             }
         }
+    }
+
+    private void replaceEntries(IndexSpec<?, ?> index, Cell cell, @Nullable Object before, @Nullable Object next) {
+        byte[] old = before == null ? null : index.storedSortKey(cell.key(), before);
+        byte[] now = null;
+        try {
+            now = next == null ? null : index.sortKey(cell.key(), next);
+        } catch (EntityRefused refused) {
+            refuseOrMark(index.id, refused);
+        }
+        if (!Arrays.equals(old, now)) {
+            if (!setEntries(index.entries(cell.key(), old), null) && isDescribed()) {
+                mark(index.id, IndexStates.Stale.MISMATCHED);
+            }
+            addEntries(index, cell, now);
+        }
+    }
+
+    /** The leader's function has taken a committed row, so this replica's is another one, and only its index fails. */
+    void refuseOrMark(String id, EntityRefused refused) {
+        if (cells.isDryRun() || !cells.rules().marksIndices() || !isDescribed()) {
+            throw refused;
+        }
+        mark(id, IndexStates.Stale.MISMATCHED);
+    }
+
+    void mark(String id, IndexStates.Stale why) {
+        cells = IndexStates.marked(cells, id, why, logIndex);
     }
 
     void addEntries(IndexSpec<?, ?> index, Cell row, byte @Nullable [] sortKey) {
         setEntries(index.entries(row.key(), sortKey), CellKeys.PRESENT);
     }
 
-    /** Until an index is dropped, the entries of a row exist together, so one read serves both. */
-    private void setEntries(List<byte[]> keys, @Nullable String value) {
-        if (!keys.isEmpty()) {
-            Cell first = cells.cell(keys.get(0));
-            keys.forEach(key -> set(cells.twinOf(first, key), value));
+    /** The entries of a row exist together, so one read serves both. Returns whether all existed. */
+    private boolean setEntries(List<byte[]> keys, @Nullable String value) {
+        if (keys.isEmpty()) {
+            return true;
         }
+        Cell first = cells.cell(keys.get(0));
+        keys.forEach(key -> set(cells.twinOf(first, key), value));
+        return first.exists();
     }
 
     /** Deletes up to {@code limit} rows of one generation. Returns how many, or one more if some remain. */

@@ -55,6 +55,11 @@ public interface Cells extends EntityTable {
         return FoldRules.LATEST;
     }
 
+    /** An equal table for folds under other rules, if it has rules of its own. Its successors have them too. */
+    default Cells under(FoldRules rules) {
+        return this;
+    }
+
     /** In a dry run, has the leader log a warning about the current fold. It never affects a result. */
     default void warn(String sentence) {}
 

@@ -148,6 +148,9 @@ public final class EntityRows implements Rows {
                 throw Refusals.of("The index " + source.index() + " spans entities. Read it with pagingRows.");
             }
             Relation table = own(source.table());
+            if (meta == null || cells().isDryRun()) {
+                Catalog.requireTrusted(cells(), source.index());
+            }
             List<Page.Entry<T>> entries = new ArrayList<>();
             long before = readBytes;
             PageSource.Visitor filler = (position, cell, bytes) -> {
@@ -177,7 +180,10 @@ public final class EntityRows implements Rows {
             IndexSpec<?, ?> spec = (IndexSpec<?, ?>) index;
             countRead(0);
             Relation relation = kinds.relationOfIndex(spec.id);
-            return Catalog.read(cells(), relation).isComplete(spec.id, relation, cells());
+            return Catalog.read(cells(), relation).isComplete(spec.id, relation, cells())
+                    && (meta != null
+                            || !(cells().rules().mismatched().contains(spec.id)
+                                    || cells().cell(Space.STALE.key(spec.id)).exists()));
         });
     }
 
@@ -315,7 +321,7 @@ public final class EntityRows implements Rows {
     public boolean deleteAll() {
         boolean remain = false;
         int limit = kinds.batches().inline();
-        for (Relation table : kind.tables) {
+        for (Relation table : kind.storedTables) {
             String generation = generation(table);
             if (writer().deleteRows(table, entity, generation, limit) > limit) {
                 writer().set(Space.GARBAGE.key(table.name(), entity, generation), CellKeys.PRESENT);

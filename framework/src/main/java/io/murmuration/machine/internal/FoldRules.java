@@ -1,6 +1,7 @@
 package io.murmuration.machine.internal;
 
 import io.murmuration.machine.spi.EntityTable;
+import java.util.Set;
 
 /**
  * What a group's feature level lets the folds of entities do. Replay depends on it.
@@ -8,10 +9,28 @@ import io.murmuration.machine.spi.EntityTable;
  * @param indexesEntities whether entities have indices. The activation of that rule builds them
  * @param usesRows false in the fold of an activation, which has no dry run to enforce the limits of rows
  * @param keepsWork whether the rules of feature level 7 apply
+ * @param marksIndices whether a committed row that an index refuses marks that index, instead of failing its fold
+ * @param mismatched the indices in which this replica has found a difference, which only queries and dry runs heed
  */
-public record FoldRules(boolean indexesEntities, boolean usesRows, boolean keepsWork) {
+public record FoldRules(
+        boolean indexesEntities, boolean usesRows, boolean keepsWork, boolean marksIndices, Set<String> mismatched) {
     /** The rules of the highest level. */
     public static final FoldRules LATEST = new FoldRules(true, true, true);
+
+    /** The rules of a level, for a state that belongs to no replica. */
+    public FoldRules(boolean indexesEntities, boolean usesRows, boolean keepsWork) {
+        this(indexesEntities, usesRows, keepsWork, false, Set.of());
+    }
+
+    /** The same rules on a replica. */
+    public FoldRules onReplica(Set<String> found) {
+        return new FoldRules(indexesEntities, usesRows, keepsWork, keepsWork, Set.copyOf(found));
+    }
+
+    /** The same rules for a request, whose answer says whether an index has refused it. */
+    public FoldRules withoutMarks() {
+        return new FoldRules(indexesEntities, usesRows, keepsWork, false, mismatched);
+    }
 
     /** The rules for a fold that has received a table. */
     @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
@@ -21,6 +40,6 @@ public record FoldRules(boolean indexesEntities, boolean usesRows, boolean keeps
 
     /** The same rules for the fold of an activation. */
     public FoldRules withoutRows() {
-        return new FoldRules(indexesEntities, false, keepsWork);
+        return new FoldRules(indexesEntities, false, keepsWork, false, mismatched);
     }
 }

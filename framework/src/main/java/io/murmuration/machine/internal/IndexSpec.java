@@ -3,6 +3,7 @@ package io.murmuration.machine.internal;
 import io.murmuration.machine.Index;
 import io.murmuration.machine.RowRange;
 import io.murmuration.machine.internal.CellKeys.Space;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -138,6 +139,15 @@ public final class IndexSpec<T, V> implements Index<T, V> {
         }
     }
 
+    boolean takes(byte[] cell, Object row) {
+        try {
+            var unused = sortKey(cell, row);
+            return true;
+        } catch (RuntimeException refused) {
+            return false;
+        }
+    }
+
     /** The keys of the entries of a row or entity. */
     List<byte[]> entries(byte[] cell, byte @Nullable [] sortKey) {
         if (sortKey == null) {
@@ -153,10 +163,28 @@ public final class IndexSpec<T, V> implements Index<T, V> {
         return List.of(CellKeys.join(shared, value, owner, row), CellKeys.join(own, owner, value, row));
     }
 
-    /** What to say if the entries are not those of the rows. */
-    String mismatch() {
-        return Refusals.INDEX_MISMATCH + " " + id + ". If its function has changed, replace it with removedIn and"
-                + " addedIn under a new machine version.";
+    /** The second entry of a row, given its first; null for any other key. */
+    static byte @Nullable [] ownEntryOf(byte[] shared) {
+        List<byte[]> parts = new ArrayList<>();
+        for (int start = Space.SHARED_INDEX.key().length, at = start; at < shared.length; at++) {
+            if (shared[at] == 0) {
+                parts.add(Arrays.copyOfRange(shared, start, at + 1));
+                start = at + 1;
+            }
+        }
+        return Space.SHARED_INDEX.includes(shared) && parts.size() == 5
+                ? CellKeys.join(
+                        Space.OWN_INDEX.key(), parts.get(0), parts.get(2), parts.get(3), parts.get(1), parts.get(4))
+                : null;
+    }
+
+    /** What to say if the entries are not those of the rows, in a state with or without a description. */
+    public static String mismatch(String id, boolean described) {
+        return Refusals.INDEX_MISMATCH + " " + id
+                + (described
+                        ? ". Once all members run the same function, run \"murmuration rebuild-index " + id
+                                + "\" for its group or service."
+                        : ". If its function has changed, replace it with removedIn and addedIn under a new machine version.");
     }
 
     @Override

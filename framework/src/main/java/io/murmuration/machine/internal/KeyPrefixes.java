@@ -35,6 +35,12 @@ public final class KeyPrefixes {
      * current one. See {@link Incarnations}.
      */
     static final byte PENDING = 7;
+    /** The {@link StoredSchema}. */
+    static final byte SCHEMA = 8;
+    /** An index, to why its build is blocked or it is invalid. */
+    static final byte PROBLEM = 9;
+    /** An index, to why its entries are wrong on this replica. */
+    static final byte STALE = 10;
 
     // After NO_ENTITY: timers, effects and idempotency keys
 

@@ -7,7 +7,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a machine has declared for one kind of entity. Immutable. */
@@ -17,6 +21,15 @@ public final class Kind {
 
     /** Sorted by name, so that the order of their declarations cannot affect a replay. */
     final List<Relation> tables;
+
+    /** Also those that are to be dropped. Until then, every release deletes their rows with an entity. */
+    final List<Relation> storedTables;
+
+    /** The stored name of each of its relations, by its current one. */
+    final Map<String, String> aliases = new TreeMap<>();
+
+    /** The relations that its builder drops. */
+    final Set<String> dropping;
 
     final List<IndexSpec<?, ?>> indices;
     final Function<Object, String> key;
@@ -28,12 +41,14 @@ public final class Kind {
     /** The first kind of a machine has an empty name. */
     public Kind(
             String name,
+            String currentName,
             Object initial,
             Class<?> commands,
             Function<Object, String> key,
             List<TableSpec<?>> tables,
             List<IndexSpec<?, ?>> indices,
-            Map<Class<?>, Answer.Fold<?, ?, ?>> answers) {
+            Map<Class<?>, Answer.Fold<?, ?, ?>> answers,
+            Set<String> dropping) {
         this.name = name;
         this.initial = initial;
         this.commands = commands;
@@ -45,12 +60,21 @@ public final class Kind {
                 .map(table -> Relation.ofTable(name, table, indices))
                 .sorted(Comparator.comparing(Relation::name))
                 .toList();
+        this.dropping = new TreeSet<>(dropping);
+        this.storedTables = Stream.concat(
+                        this.tables.stream(),
+                        this.dropping.stream().map(Relation::named).filter(Relation::isTable))
+                .toList();
+        aliases.put("/" + currentName, "/" + name);
+        tables.forEach(table -> Kinds.addOnce(aliases, "table", table.currentName(), table.name()));
         for (IndexSpec<?, ?> index : indices) {
             if (index.table.isEmpty() && !index.type.isInstance(initial)) {
                 throw new IllegalArgumentException("The index " + index + " is for entities of the type "
                         + index.type.getSimpleName() + ". Declare it on their builder.");
             }
-            if (!index.table.isEmpty() && !tables.contains(new TableSpec<>(index.table, index.type))) {
+            if (!index.table.isEmpty()
+                    && tables.stream()
+                            .noneMatch(table -> table.name().equals(index.table) && table.type() == index.type)) {
                 throw new IllegalArgumentException(
                         "The index " + index + " needs its table. Add .table(...) to the same builder.");
             }

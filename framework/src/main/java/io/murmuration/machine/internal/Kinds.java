@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,10 @@ public final class Kinds implements Function<Object, String> {
     private final Map<String, Relation> tables = new TreeMap<>();
     private final Map<String, Relation> byIndex = new TreeMap<>();
     private final Set<Class<?>> requested = new LinkedHashSet<>();
+    private final Set<String> dropping = new TreeSet<>();
+
+    /** The stored name of each relation, by that name and by its current one. */
+    private final Map<String, String> storedNames = new HashMap<>();
 
     /** Checks that the names are unique, and that the machine's version covers every change of an index. */
     public Kinds(List<Kind> all, int version) {
@@ -37,11 +43,20 @@ public final class Kinds implements Function<Object, String> {
             kind.indices.forEach(index ->
                     addOnce(byIndex, "index", index.id, index.table.isEmpty() ? kind.entities : table(index.table)));
             requested.addAll(kind.answers.keySet());
+            dropping.addAll(kind.dropping);
+            kind.aliases.forEach((current, stored) ->
+                    Stream.of(current, stored).distinct().forEach(name -> addOnce(storedNames, "name", name, stored)));
+        }
+        for (String name : dropping) {
+            if (storedNames.containsKey(name)) {
+                throw new IllegalArgumentException(
+                        "The " + StoredRelations.label(name) + " is both declared and dropped; remove one of the two.");
+            }
         }
         requireVersion();
     }
 
-    private static <T> void addOnce(Map<String, T> known, String what, String name, T value) {
+    static <T> void addOnce(Map<String, T> known, String what, String name, T value) {
         if (known.put(name, value) != null) {
             throw new IllegalArgumentException(
                     "The " + what + " " + name + " is declared twice; rename or remove one of the two.");
@@ -55,12 +70,14 @@ public final class Kinds implements Function<Object, String> {
                 : new Kinds(
                         List.of(new Kind(
                                 "",
+                                "",
                                 schema.initial(),
                                 schema.commands(),
                                 schema.commandKey(),
                                 List.of(),
                                 List.of(),
-                                Map.of())),
+                                Map.of(),
+                                Set.of())),
                         0);
     }
 
@@ -73,7 +90,8 @@ public final class Kinds implements Function<Object, String> {
     }
 
     /**
-     * Throws if a state has an index that this release would leave stale. One of a later version is not its to know.
+     * Throws if a state without a description has an index that this release would leave stale. One of a later version
+     * is not its to know.
      */
     public void requireDeclared(Cells cells) {
         cells.scanPrefix(CellKeys.Space.CATALOG.key(), cell -> {
@@ -123,12 +141,16 @@ public final class Kinds implements Function<Object, String> {
         return null;
     }
 
-    /** The kind with a name. It throws if there is none. */
+    /** The kind with a stored or current name. It throws if there is none. */
     public Kind named(String name) {
         for (Kind kind : all) {
             if (kind.name().equals(name)) {
                 return kind;
             }
+        }
+        String stored = storedNames.get("/" + name);
+        if (stored != null) {
+            return named(stored.substring(1));
         }
         throw Refusals.of("The kind " + name + " is not declared; add .kind(...).");
     }
@@ -157,12 +179,63 @@ public final class Kinds implements Function<Object, String> {
 
     /** Whether there are tables or indices, which need {@link Maintenance}. */
     public boolean needMaintenance() {
-        return !tables.isEmpty() || !byIndex.isEmpty();
+        return !tables.isEmpty() || !byIndex.isEmpty() || !dropping.isEmpty();
     }
 
     /** Whether the only cells are entities of the first kind. */
     public boolean arePlain() {
         return all.size() == 1 && !needMaintenance() && requested.isEmpty();
+    }
+
+    /** The stored name of a table, given that or its current one. It throws if there is none. */
+    public String storedTable(String name) {
+        return table(storedNames.getOrDefault(name, name)).name();
+    }
+
+    /** The stored names of the relations that this release asks to delete. */
+    public Set<String> dropping() {
+        return dropping;
+    }
+
+    /** The ids of the indices of all machine versions. */
+    public Set<String> indexIds() {
+        return byIndex.keySet();
+    }
+
+    /** Whether a relation with this stored name is declared. */
+    public boolean declares(String relation) {
+        return relation.equals(storedNames.get(relation));
+    }
+
+    /** Whether a relation declares an index. */
+    public boolean declares(String relation, String index) {
+        return relation(relation).indices().containsKey(index);
+    }
+
+    /** Describes the relations at a machine version, given the stored name of each class. */
+    public Map<String, StoredSchema.Part> describe(int active, Function<Class<?>, String> names) {
+        Map<String, StoredSchema.Part> parts = new TreeMap<>();
+        for (Kind kind : all) {
+            Class<?> type = kind.initial() instanceof Enum<?> constant
+                    ? constant.getDeclaringClass()
+                    : kind.initial().getClass();
+            parts.put(
+                    kind.entities.name(),
+                    new StoredSchema.Part(
+                            names.apply(kind.commands()), names.apply(type), kind.entities.indicesIn(active)));
+            kind.tables.forEach(table -> parts.put(
+                    table.name(),
+                    new StoredSchema.Part(kind.entities.name(), names.apply(table.type()), table.indicesIn(active))));
+        }
+        return parts;
+    }
+
+    /** A relation by its stored name. It has no indices unless it is declared. */
+    Relation relation(String name) {
+        if (!declares(name)) {
+            return Relation.named(name);
+        }
+        return StoredRelations.isKind(name) ? named(name.substring(1)).entities : table(name);
     }
 
     Relation table(String name) {

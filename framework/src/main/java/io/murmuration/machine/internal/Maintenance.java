@@ -11,7 +11,6 @@ import io.murmuration.machine.internal.CellKeys.Space;
 import io.murmuration.machine.internal.Cells.Cell;
 import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public enum Maintenance implements Command<Void> {
     /** Deletes rows of deleted entities. */
     SWEEP("//sweep"),
-    /** Builds and drops indices. */
+    /** Builds and drops indices in a state without a {@link StoredSchema}. */
     INDEX("//index");
 
     private final String key;
@@ -42,6 +41,7 @@ public enum Maintenance implements Command<Void> {
     public static boolean changesIndices(Object state, int version) {
         EntityState<?> entities = EntityState.in(state);
         return entities != null
+                && !StoredSchema.existsIn((Cells) entities.table())
                 && Kinds.of(entities.schema()).indexed().stream().anyMatch(relation -> {
                     Cells cells = (Cells) entities.table();
                     return !upgraded(cells, relation, version)
@@ -73,11 +73,12 @@ public enum Maintenance implements Command<Void> {
     }
 
     private static boolean sweep(Kinds kinds, CellWriter writer) {
+        boolean described = writer.isDescribed();
         int[] left = {kinds.batches().rows()};
         return null
                 != writer.cells().scanPrefix(Space.GARBAGE.key(), garbage -> {
                     List<String> parts = CellKeys.parts(garbage.key());
-                    Relation table = kinds.table(parts.get(0));
+                    Relation table = described ? kinds.relation(parts.get(0)) : kinds.table(parts.get(0));
                     left[0] -= writer.deleteRows(table, parts.get(1), parts.get(2), left[0]);
                     if (left[0] >= 0) {
                         writer.set(garbage, null);
@@ -88,7 +89,7 @@ public enum Maintenance implements Command<Void> {
     }
 
     private static boolean index(Kinds kinds, CellWriter writer, int version) {
-        List<Relation> relations = kinds.indexed();
+        List<Relation> relations = writer.isDescribed() ? List.of() : kinds.indexed();
         boolean begun = false;
         for (Relation relation : relations) {
             Catalog next = upgraded(writer.cells(), relation, version);
@@ -111,11 +112,7 @@ public enum Maintenance implements Command<Void> {
                             catalog.with(
                                     index,
                                     index.phase() == Phase.BUILDING
-                                            ? build(
-                                                    writer,
-                                                    relation,
-                                                    index,
-                                                    relation.isTable() ? batches.rows() : batches.entities())
+                                            ? build(writer, relation, index, batches.of(relation))
                                             : drop(writer, index, batches.rows())));
                     return true;
                 }
@@ -124,24 +121,14 @@ public enum Maintenance implements Command<Void> {
         return false;
     }
 
-    /** Folds index the rows that they change. The build descends, so that rows with rising keys cannot outrun it. */
+    /** Folds index the rows that they change. */
     private static Stored build(CellWriter writer, Relation relation, Stored stored, int limit) {
         IndexSpec<?, ?> index = relation.index(stored.id());
-        int[] left = {limit};
-        Cell next = writer.cells().scan(relation.from(), HexFormat.of().parseHex(stored.cursor()), true, row -> {
-            if (left[0]-- == 0) {
-                return false;
-            }
-            writer.addEntries(index, row, index.sortKey(row.key(), row.value()));
-            return true;
-        });
-        return next == null
-                ? new Stored(index.id, Phase.COMPLETE)
-                : new Stored(
-                        index.id,
-                        Phase.BUILDING,
-                        stored.done() + limit,
-                        HexFormat.of().formatHex(CellKeys.after(next.key())));
+        return stored.advanced(
+                writer.cells(),
+                relation,
+                limit,
+                row -> writer.addEntries(index, row, index.sortKey(row.key(), row.value())));
     }
 
     private static @Nullable Stored drop(CellWriter writer, Stored index, int limit) {

@@ -39,16 +39,12 @@ final class PageScan {
         String table = source.table();
         if (!source.index().isEmpty()) {
             Relation relation = kinds.relationOfIndex(source.index());
+            Catalog.requireTrusted(cells, source.index());
             IndexSpec<?, ?> index = Catalog.requireComplete(cells, relation, source.index());
-            return scan(Space.SHARED_INDEX.key(index.id), deleted(2), entry -> {
-                List<String> parts = CellKeys.parts(entry.key());
-                return rowOf(
-                        index,
-                        entry,
-                        table.isEmpty()
-                                ? CellKeys.entity(relation.kind(), parts.get(2))
-                                : Space.ROW.key(table, parts.get(2), parts.get(3), parts.get(4)));
-            });
+            return scan(
+                    Space.SHARED_INDEX.key(index.id),
+                    deleted(2),
+                    entry -> rowOf(index, entry, relation.keyOf(entry.key())));
         }
         if (table.isEmpty()) {
             String kind = kinds.named(source.kind()).name();
@@ -142,7 +138,7 @@ final class PageScan {
         if (value == null
                 || index.entries(key, index.storedSortKey(key, value)).stream()
                         .noneMatch(expected -> Arrays.equals(expected, entry.key()))) {
-            throw Refusals.of(index.mismatch());
+            throw Refusals.of(IndexSpec.mismatch(index.id, StoredSchema.existsIn(cells)));
         }
         return new Decoded(key, true, value, row.stored());
     }

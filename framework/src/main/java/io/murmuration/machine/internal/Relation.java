@@ -33,6 +33,15 @@ record Relation(
                 table.name(), kind, table.type(), prefix, CellKeys.endOf(prefix), of(table.name(), declared));
     }
 
+    /** A relation by its stored name alone, without its type and indices. */
+    static Relation named(String name) {
+        if (StoredRelations.isKind(name)) {
+            return ofEntities(name.substring(1), List.of());
+        }
+        byte[] prefix = Space.ROW.key(name);
+        return new Relation(name, "", Object.class, prefix, CellKeys.endOf(prefix), new TreeMap<>());
+    }
+
     private static SortedMap<String, IndexSpec<?, ?>> of(String table, List<IndexSpec<?, ?>> declared) {
         SortedMap<String, IndexSpec<?, ?>> indices = new TreeMap<>();
         declared.stream().filter(index -> index.table.equals(table)).forEach(index -> indices.put(index.id, index));
@@ -47,8 +56,23 @@ record Relation(
         return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, until) < 0;
     }
 
+    /** The key of the row or entity that an entry of an index across entities refers to. */
+    byte[] keyOf(byte[] entry) {
+        List<String> parts = CellKeys.parts(entry);
+        return isTable()
+                ? Space.ROW.key(name, parts.get(2), parts.get(3), parts.get(4))
+                : CellKeys.entity(kind, parts.get(2));
+    }
+
     boolean isEmptyIn(Cells cells) {
         return cells.scan(from, until, false, any -> false) == null;
+    }
+
+    List<String> indicesIn(int version) {
+        return indices.values().stream()
+                .filter(index -> index.existsIn(version))
+                .map(index -> index.id)
+                .toList();
     }
 
     /** Entities have no catalog before their first index, so that declaring one does not change a replay. */

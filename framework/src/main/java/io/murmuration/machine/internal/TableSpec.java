@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the stored name
  * @param type the type of a row
+ * @param currentName the declared name, which differs after a rename
  */
-public record TableSpec<T>(String name, Class<T> type) implements Table<T> {
+public record TableSpec<T>(String name, Class<T> type, String currentName) implements Table<T> {
     /** Checks the name and the type. */
     public TableSpec {
         Kinds.requireName("table", name);
@@ -21,6 +22,11 @@ public record TableSpec<T>(String name, Class<T> type) implements Table<T> {
             throw new IllegalArgumentException("The table " + name + " cannot hold rows of the type "
                     + type.getSimpleName() + ". Use a record without type parameters.");
         }
+    }
+
+    @Override
+    public Table<T> formerly(String storedName) {
+        return new TableSpec<>(storedName, type, currentName);
     }
 
     @Override

@@ -17,12 +17,14 @@ import org.junit.jupiter.api.Test;
 
 class TableExplainerTest {
 
-    private static final TableView HEAP = new TableView(false, 1, 200, 0, 0, false, CacheUse.NONE, "", List.of());
+    private static final TableView HEAP =
+            new TableView(false, 1, 200, 0, 0, false, CacheUse.NONE, "", List.of(), List.of());
 
     private final Situation situation = Situation.following();
 
     private static TableView disk(boolean full) {
-        return new TableView(true, 10_000, 2_000_000, 900_000, 4_096, full, new CacheUse(1_999, 1, 50), "", List.of());
+        return new TableView(
+                true, 10_000, 2_000_000, 900_000, 4_096, full, new CacheUse(1_999, 1, 50), "", List.of(), List.of());
     }
 
     private Explanation explained(TableView table) {

@@ -11,7 +11,10 @@ import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.IndexCheck;
+import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.spi.EntityState;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -25,12 +28,14 @@ public final class EntityHash implements AutoCloseable {
     private final RowCursor rows;
     private final IndexCheck indices;
     private final FeedOffset feedEnd;
+    private final @Nullable StoredSchema schema;
     private volatile long hashed;
 
     private EntityHash(RowTable table, IndexCheck indices, FeedOffset feedEnd) {
         this.feedEnd = feedEnd;
         this.indices = indices;
         this.table = table;
+        this.schema = StoredSchema.read(table);
         this.rows = table.cursor();
     }
 
@@ -46,7 +51,7 @@ public final class EntityHash implements AutoCloseable {
             return null;
         }
         Kinds kinds = entities == null ? new Kinds(List.of(), 0) : Kinds.of(entities.schema());
-        return new EntityHash(table, new IndexCheck(kinds), feed == null ? FeedOffset.START : feed.end());
+        return new EntityHash(table, new IndexCheck(kinds, table), feed == null ? FeedOffset.START : feed.end());
     }
 
     /** Decodes the application's values and checks its indices, on any thread, and passes on the other rows. */
@@ -57,13 +62,19 @@ public final class EntityHash implements AutoCloseable {
                 throw new Codec.CodecException("the comparison was cancelled.", null);
             }
             if (CellKeys.holdsValue(row.key())) {
-                indices.add(row.key(), table.hash(row, digest));
+                if (schema == null || schema.relations().containsKey(StoredRelations.nameOf(row.key()))) {
+                    indices.add(row.key(), table.hash(row, digest));
+                } else {
+                    digest.bytes(row.key()); // No release may have its type any longer.
+                }
                 count += Row.isEntity(row.key()) ? 1 : 0;
             } else {
                 if (CellKeys.isBelowEntity(row.key())) {
                     indices.add(row.key(), new String(row.value(), UTF_8));
                 }
-                others.accept(row);
+                if (schema == null || !IndexStates.isLocal(row.key())) {
+                    others.accept(row);
+                }
             }
             hashed = count;
         }

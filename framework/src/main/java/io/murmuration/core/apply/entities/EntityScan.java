@@ -6,20 +6,25 @@ import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.IndexCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the entities of a snapshot in slices, to find those that this release cannot read. Later folds do not change
- * the result: they verify what they write, and cannot replace what they cannot read. It must be closed.
+ * Decodes the entities of a snapshot in slices, to find those that this release cannot read, and indices that differ
+ * from them. Later folds do not change the result: they verify what they write, and cannot replace what they cannot
+ * read. It must be closed.
  */
 public final class EntityScan implements AutoCloseable {
     private static final int SLICE_ROWS_MAX = 4_096;
     private static final int ERROR_CHARS_MAX = 500;
 
     private final RowCodec codec;
+    private final IndexCheck indices;
+    private final Predicate<byte[]> declared;
     private final RowCursor rows;
 
     /**
@@ -35,7 +40,9 @@ public final class EntityScan implements AutoCloseable {
             boolean ended,
             @Nullable TableFailed failure) {}
 
-    EntityScan(RowCodec codec, RowCursor rows) {
+    EntityScan(RowCodec codec, IndexCheck indices, Predicate<byte[]> declared, RowCursor rows) {
+        this.indices = indices;
+        this.declared = declared;
         this.codec = codec;
         this.rows = rows;
     }
@@ -46,9 +53,12 @@ public final class EntityScan implements AutoCloseable {
         String first = "";
         int count = 0;
         try {
-            for (Row row = rows.next(); row != null && CellKeys.holdsValue(row.key()); row = rows.next()) {
+            for (Row row = rows.next();
+                    row != null && (CellKeys.holdsValue(row.key()) || indices.needs(row.key()));
+                    row = rows.next()) {
                 String error = whyUnreadable(row);
                 if (error != null) {
+                    indices.skip(row.key());
                     first = unreadable.isEmpty() ? error : first;
                     unreadable.add(CellKeys.describe(row.key()));
                 }
@@ -62,9 +72,18 @@ public final class EntityScan implements AutoCloseable {
         }
     }
 
+    /** The indices that differ from their rows, once the scan has ended without a failure. */
+    public List<String> mismatched() {
+        return indices.mismatched();
+    }
+
     private @Nullable String whyUnreadable(Row row) {
         try {
-            codec.decode(row.value());
+            if (!CellKeys.holdsValue(row.key())) {
+                indices.add(row.key(), "");
+            } else if (declared.test(row.key())) {
+                indices.add(row.key(), codec.decode(row.value()));
+            }
             return null;
         } catch (OutOfMemoryError | InternalError | UnknownError fatal) {
             throw fatal;

@@ -11,6 +11,7 @@ import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.IndexCheck;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.StoredRows;
 import io.murmuration.machine.internal.ValueCodec;
@@ -222,7 +223,7 @@ public final class RowTable implements Cells, StoredRows {
         return new RowTable(guarded, tree, size, rowBytes, footprint, index);
     }
 
-    /** An equal table for folds under other rules. Its successors have them too. */
+    @Override
     public RowTable under(FoldRules rules) {
         Context next = new Context(context.codec(), context.copiesInitial(), context.backing(), context.guard(), rules);
         return knowing(gaps, new RowTable(next, tree, size, rowBytes, footprint, index));
@@ -582,8 +583,8 @@ public final class RowTable implements Cells, StoredRows {
     }
 
     /** Begins a scan of a replica's current table, without blocking. */
-    public EntityScan newScan() {
-        return new EntityScan(new RowCodec(context.codec()), unwatchedCursor(FIRST_KEY));
+    public EntityScan newScan(IndexCheck indices, Predicate<byte[]> declared) {
+        return new EntityScan(new RowCodec(context.codec()), indices, declared, unwatchedCursor(FIRST_KEY));
     }
 
     /** See {@link Backing#unwatchedCursor}. */

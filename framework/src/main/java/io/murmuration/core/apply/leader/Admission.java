@@ -5,18 +5,23 @@ import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.internal.SchemaChange;
+import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.spi.EntityRefused;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class Admission {
+    private static final int REASON_CHARS_MAX = 800;
+
     private final AppliedState<?> state;
     private final Blueprint<?> blueprint;
     private final SentCommands sent;
@@ -76,6 +83,19 @@ final class Admission {
         return refusal == null ? checkFormats(next, change) : refusal;
     }
 
+    /** Returns why the next rows of an index cannot be built, or null. */
+    @Nullable
+    String checkBuild(SchemaChange step, long index) {
+        try {
+            String why = growth.checkBuild(
+                    state, Objects.requireNonNull(state.schema()).evaluate(step, index));
+            return why == null ? null : "It continues when the leader has memory for it. " + why;
+        } catch (EntityRefused refused) {
+            return "It continues when the row or the function is corrected. "
+                    + Printable.of(String.valueOf(refused.getMessage()), REASON_CHARS_MAX);
+        }
+    }
+
     /** No caller would learn that the framework has rejected the command. */
     private @Nullable Refusal checkResult(Change change) {
         if (!state.rules().keepsWork() || !InvalidKeys.isRefusal(change.fold().result())) {
@@ -111,7 +131,9 @@ final class Admission {
     /** Finds the cause of a failed evaluation. */
     Refusal refusalOf(PreparedEntry next, FoldFailed failure) {
         Throwable thrown = failure.getCause();
-        boolean handled = blueprint.machine().options().rejectsOnException() || thrown instanceof EntityRefused;
+        boolean handled = blueprint.machine().options().rejectsOnException()
+                || thrown instanceof EntityRefused
+                || isOfDroppedKind(next.timer());
         String unreadable = handled && next.timer() != null && state.rules().holdsTimers()
                 ? UnreadableValues.whyNot(next.timer(), blueprint.machine(), blueprint.codec())
                 : null;
@@ -131,6 +153,16 @@ final class Admission {
         }
         return new Refusal(
                 thrown instanceof EntityRefused ? FailureCause.BAD_VALUE : FailureCause.FOLD_THREW, why, failure);
+    }
+
+    /** Such a timer is set aside until it is erased with its kind. */
+    private boolean isOfDroppedKind(ManagedState.@Nullable Timer timer) {
+        ReplicaSchema schema = state.schema();
+        return timer != null
+                && schema != null
+                && Stream.concat(schema.dropping().stream(), schema.dropped().stream())
+                        .anyMatch(name ->
+                                StoredRelations.isKind(name) && timer.key().startsWith(name + "/"));
     }
 
     RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {

@@ -192,6 +192,12 @@ final class DryRuns {
     }
 
     private DryRun.Result run(DryRun next, SpeculativeState speculative, long keyBytesMax) {
+        Payload first = next.mayPrepend()
+                ? speculative.descriptionBefore(next.entries().get(0).payload())
+                : null;
+        if (first != null) {
+            return next.after(first);
+        }
         Map<Long, Payload> replaced = new HashMap<>();
         TableMemory memory = TableMemory.of(committed.state());
         long usedMax = memory.usedBytes() + Machine.SLICE_ROW_BYTES;
@@ -202,6 +208,10 @@ final class DryRuns {
                 && (count == 0 || !speculative.needsFreshCopy())
                 && (count == 0 || hasRoom())) {
             Entry entry = next.entries().get(count++);
+            if (entry.payload() instanceof Payload.SchemaChanged asked) {
+                replaced.put(entry.index(), speculative.advanceSchema(entry, asked, port::warn));
+                continue;
+            }
             SpeculativeState.Decision decision = speculative.advance(entry, keyBytesMax);
             if (decision != null && decision.outcome() == RefusalOutcome.STOPS) {
                 dropCopy();

@@ -110,6 +110,15 @@ public final class GrowthCheck {
         return null;
     }
 
+    /** Returns why there is no room for the table after a step of an index's build, or null. */
+    @Nullable
+    String checkBuild(AppliedState<?> before, RowTable after) {
+        long growth = HeapData.of(after) - HeapData.of(before.table());
+        String why = growth > 0 ? room.growTo(HeapData.of(before) + growth) : null;
+        duplicatedBytes += why == null ? Math.max(0, growth) : 0;
+        return why;
+    }
+
     /** A program may throw on purpose, so what is set aside for that must not crowd out other data. */
     boolean maySetAside(AppliedState<?> state) {
         Timers timers = state.managed().timers;

@@ -8,6 +8,7 @@ import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
@@ -17,12 +18,13 @@ import io.murmuration.machine.MachineOptions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Machine} does only while its node leads: dry runs, ticks for timers, the delivery of effects, and
- * logging its retention of idempotency keys. It changes replicated state only by asking Log to append entries. Not
- * thread-safe.
+ * What a {@link Machine} does only while its node leads: dry runs, ticks for timers, the delivery of effects, changes
+ * of the schema, and logging its retention of idempotency keys. It changes replicated state only by asking Log to
+ * append entries. Not thread-safe.
  *
  * <p>All but dry runs wait until the leader's first entry is applied, because until then the state may lack the firings
  * and completions of earlier leaders. A Machine that uses none of this exchanges no message with Log about it.
@@ -43,6 +45,7 @@ public final class LeaderTasks {
     private final DryRuns dryRuns;
     private final Deliveries deliveries;
     private final ManagedObserver observer;
+    private final @Nullable SchemaReports reports;
     /** Bounded by the outstanding firings and the backlog's keys. */
     private final List<Payload> unsent = new ArrayList<>(0);
 
@@ -56,6 +59,7 @@ public final class LeaderTasks {
     private @Nullable TickSchedule ticks;
 
     private @Nullable ResumeSchedule resumes;
+    private @Nullable SchemaPlanner planner;
     private ManagedState.@Nullable Retention requestedRetention;
     private ManagedView view = ManagedView.EMPTY;
 
@@ -78,6 +82,7 @@ public final class LeaderTasks {
                 withheld,
                 port,
                 (completed, refusal) -> deliveries.resultRefused(completed, refusal, steppedAt));
+        this.reports = state.schema() == null ? null : new SchemaReports(state, state.schema(), port);
         this.observer = new ManagedObserver(state, options, limits);
     }
 
@@ -109,6 +114,7 @@ public final class LeaderTasks {
         deliveries.end();
         pressure.end();
         ticks = null;
+        planner = null;
         requestedRetention = null;
         if (resumes != null) {
             resumes.end();
@@ -123,6 +129,16 @@ public final class LeaderTasks {
     public void cannotRead(Peer from, List<String> keys, long now) {
         if (state.members().contains(from)) {
             withheld.reported(from.node(), keys, now);
+        }
+    }
+
+    /** Another node reports its declarations and stale indices. */
+    public void schemaReport(Peer from, MachineRpc.SchemaReport report, long now) {
+        if (reports != null) {
+            reports.receive(from, report, now);
+        }
+        if (planner != null) {
+            planner.reconsider();
         }
     }
 
@@ -199,6 +215,9 @@ public final class LeaderTasks {
         steppedAt = now;
         withheld.expire(now);
         retention.step(now);
+        if (reports != null) {
+            reports.step(now);
+        }
         dryRuns.step(options.refusesKeys() ? retention.wanted().bytes() : 0);
         if (dryRuns.isCopying()) {
             machine.pauseForCopy(true);
@@ -209,9 +228,16 @@ public final class LeaderTasks {
                 && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE) {
             ticks = new TickSchedule(state);
             resumes = new ResumeSchedule(state, options.backlog());
+            planner = reports == null
+                    ? null
+                    : new SchemaPlanner(state, Objects.requireNonNull(state.schema()), reports, port);
             deliveries.begin(now);
         }
         if (ticks != null && resumes != null) {
+            Payload change = planner == null ? null : planner.step(now, dryRuns.latest());
+            if (change != null) {
+                unsent.add(change);
+            }
             unsent.addAll(pressure.step(now));
             logRetention(now);
             unsent.addAll(resumes.step());
@@ -252,10 +278,13 @@ public final class LeaderTasks {
 
     /** {@return when {@link #step} must be called, on the monotonic clock; {@link Deadline#NEVER} for never} */
     public long wakeAt() {
+        long schemaAt = Deadline.earlier(
+                reports == null ? Deadline.NEVER : reports.wakeAt(),
+                planner == null ? Deadline.NEVER : planner.wakeAt());
         return ticks == null
-                ? Deadline.NEVER
+                ? schemaAt
                 : Deadline.earlier(
-                        Deadline.earlier(ticks.wakeAt(), retryAt),
+                        Deadline.earlier(ticks.wakeAt(), Deadline.earlier(retryAt, schemaAt)),
                         Deadline.earlier(deliveries.wakeAt(), pressure.wakeAt()));
     }
 

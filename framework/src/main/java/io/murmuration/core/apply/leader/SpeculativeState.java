@@ -6,8 +6,13 @@ import io.murmuration.core.apply.EntryApplier;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
+import io.murmuration.machine.internal.SchemaChange;
+import io.murmuration.machine.internal.SchemaChange.Step;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +71,39 @@ final class SpeculativeState {
             apply(PreparedEntry.of(new Entry(entry.id(), entry.timeMillis(), payload), state), null);
         }
         return new Decision(next, refusal, outcome, payload);
+    }
+
+    /** Returns this release's description, if it must be logged before a payload. */
+    @Nullable
+    Payload descriptionBefore(Payload next) {
+        ReplicaSchema schema = state.schema();
+        if (schema == null
+                || !state.rules().storesSchema()
+                || schema.isCurrent()
+                || (next instanceof Payload.SchemaChanged asked
+                        && SchemaChange.parse(asked.change()).step() == Step.DESCRIBE)) {
+            return null;
+        }
+        return new Payload.SchemaChanged(schema.description().text());
+    }
+
+    /** Applies a change of the schema or what replaces it, and returns what to log. */
+    Payload advanceSchema(Entry entry, Payload.SchemaChanged asked, Consumer<String> warnings) {
+        SchemaChange change = SchemaChange.parse(asked.change());
+        String blocked = change.step() == Step.BUILD ? admission.checkBuild(change, entry.index()) : null;
+        if (blocked != null) {
+            warnings.accept("the build of the index " + change.target() + " is blocked (" + blocked + ")");
+            change = new SchemaChange(
+                    Step.BLOCK,
+                    change.target(),
+                    "The index " + change.target() + " is being built, but is blocked. " + blocked);
+        } else if (change.step() == Step.DESCRIBE) {
+            // A machine version may have been activated while it was queued.
+            change = Objects.requireNonNull(state.schema()).description();
+        }
+        Payload payload = new Payload.SchemaChanged(change.text());
+        apply(PreparedEntry.of(new Entry(entry.id(), entry.timeMillis(), payload), state), null);
+        return payload;
     }
 
     private @Nullable Refusal applyIfAdmitted(PreparedEntry next, long keyBytesMax) {

@@ -31,7 +31,8 @@ public record SystemCommand(Kind kind, String target) {
             Kind.RETRY_EFFECT,
             Kind.DISCARD_EFFECT,
             Kind.PROJECTION,
-            Kind.PURGE);
+            Kind.PURGE,
+            Kind.REBUILD_INDEX);
 
     /** What an operator can do. */
     public enum Kind {
@@ -48,10 +49,15 @@ public record SystemCommand(Kind kind, String target) {
         /** Changes the record of a projection. The target describes the change. */
         PROJECTION,
         /** Deletes expired keys and old replies, and gives the members of a purge an index to pass. */
-        PURGE
+        PURGE,
+        /** Discards the index whose id is the target, so that it is built again. */
+        REBUILD_INDEX
     }
 
     public int featureLevel() {
+        if (kind == Kind.REBUILD_INDEX) {
+            return FeatureLevel.KEPT_WORK;
+        }
         return kind == Kind.PROJECTION || kind == Kind.PURGE ? FeatureLevel.CHECKED_REPLAY : FeatureLevel.PENDING_WORK;
     }
 

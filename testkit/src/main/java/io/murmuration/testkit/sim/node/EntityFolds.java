@@ -134,7 +134,7 @@ final class EntityFolds implements StateMachine.Observer {
         if (!kinds.needMaintenance()) {
             return;
         }
-        IndexCheck check = new IndexCheck(kinds);
+        IndexCheck check = new IndexCheck(kinds, table);
         table.scan(new byte[0], CellKeys.end(), false, cell -> {
             check.add(cell.key(), cell.value());
             return true;

@@ -1,0 +1,102 @@
+package io.murmuration.core.apply;
+
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.rows.RowTimers;
+import io.murmuration.core.apply.schema.ReplicaSchema;
+import io.murmuration.core.apply.tables.ReplyLimits;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.SchemaChange;
+import io.murmuration.machine.internal.SchemaChange.Step;
+import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.spi.EntityRefused;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Applies the entries that change the stored schema, and stops a release that would misread the state. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public final class SchemaEntries {
+    /** The timers that one step of erasing a kind cancels. Replay depends on it: never change it. */
+    private static final int TIMERS_MAX = 256;
+
+    private SchemaEntries() {}
+
+    static void apply(SchemaChange change, AppliedState<?> state, long index) {
+        ReplicaSchema schema = state.schema();
+        if (schema == null) {
+            throw FoldFailed.misreads(
+                    state.blueprint().group(),
+                    index,
+                    List.of(
+                            "The group holds entities, but this machine has another kind of state. Give it another name."),
+                    null);
+        }
+        boolean describes = change.step() == Step.DESCRIBE;
+        if (change.step() == Step.DROP || (describes && isFirstForData(Objects.requireNonNull(state.table())))) {
+            // Later releases are checked against the description in the snapshot.
+            state.wantSnapshot();
+        }
+        schema.apply(change, schema.evaluate(change, index), index);
+        state.refreshRules();
+        if (describes) {
+            state.managed().timers.cancel(Maintenance.INDEX.timer().key());
+        } else if (change.step() == Step.ERASE) {
+            timersOf(change.target(), state).forEach(state.managed().timers::cancel);
+        }
+        if (describes || change.step() == Step.DROP) {
+            requireReadable(state, index);
+        }
+    }
+
+    private static boolean isFirstForData(RowTable table) {
+        StoredSchema before = StoredSchema.read(table);
+        return before == null ? table.size() > 0 : before.imported();
+    }
+
+    /** The keys of the next timers of a relation, which has some only if it is a kind. */
+    public static List<String> timersOf(String relation, AppliedState<?> state) {
+        List<String> keys = new ArrayList<>();
+        if (StoredRelations.isKind(relation) && state.managed().timers instanceof RowTimers timers) {
+            timers.scanPrefix(
+                    relation + "/", Integer.MAX_VALUE, timer -> keys.add(timer.key()) && keys.size() < TIMERS_MAX);
+        }
+        return keys;
+    }
+
+    /** The name is the id of an index, with or without its machine version. */
+    static Reply rebuild(String name, AppliedState<?> state, long index) {
+        RowTable table = RowTable.of(state.state());
+        StoredSchema stored = table == null ? null : StoredSchema.read(table);
+        Set<String> known = stored == null ? Set.of() : stored.indices().keySet();
+        List<String> ids = known.stream()
+                .filter(id -> id.equals(name) || id.startsWith(name + "@"))
+                .toList();
+        ids.forEach(id -> apply(new SchemaChange(Step.DISCARD, id), state, index));
+        return ids.isEmpty()
+                ? new Reply.Declined(ReplyLimits.truncated("The leader's release has no index with this name. It has "
+                        + (known.isEmpty() ? "none" : String.join(", ", known)) + "."))
+                : Reply.Replied.VOID;
+    }
+
+    static void requireReadable(AppliedState<?> state, long index) {
+        List<String> refusals = Objects.requireNonNull(state.schema()).refusals();
+        if (!refusals.isEmpty()) {
+            throw FoldFailed.misreads(state.blueprint().group(), index, refusals, null);
+        }
+    }
+
+    /** Returns the failure of a committed entry or of a replay, or the difference of the schema that explains it. */
+    static RuntimeException explained(RuntimeException failure, AppliedState<?> state, long index) {
+        ReplicaSchema schema = state.schema();
+        boolean unrelated = failure instanceof FoldFailed fold
+                && fold.foldThrew()
+                && (!(fold.getCause() instanceof EntityRefused) || fold.isOfThisReplica());
+        List<String> suspects = schema == null || unrelated ? List.of() : schema.suspects();
+        return suspects.isEmpty()
+                ? failure
+                : FoldFailed.misreads(state.blueprint().group(), index, suspects, failure);
+    }
+}

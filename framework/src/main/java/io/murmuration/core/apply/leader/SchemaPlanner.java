@@ -1,0 +1,188 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.SchemaEntries;
+import io.murmuration.core.apply.schema.ReplicaSchema;
+import io.murmuration.core.model.MachineRpc.SchemaReport;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.text.Remedy;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.internal.IndexStates;
+import io.murmuration.machine.internal.SchemaChange;
+import io.murmuration.machine.internal.SchemaChange.Step;
+import io.murmuration.machine.internal.StoredRelations;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the leader's next {@link SchemaChange}, one at a time, so that commands run in between. All builds and
+ * deletions take turns. It lasts for one term. Not thread-safe.
+ */
+final class SchemaPlanner {
+    /** How long a build waits for a silent member, which discards the index if it returns without it. */
+    private static final long SILENCE_NANOS = 5 * SchemaReports.REPEAT_NANOS;
+
+    /** The pause of a blocked build in an idle group, where only memory can have changed. */
+    private static final long IDLE_RETRY_NANOS = 10 * SchemaReports.REPEAT_NANOS;
+
+    private final AppliedState<?> state;
+    private final ReplicaSchema schema;
+    private final SchemaReports reports;
+    private final LeaderPort port;
+
+    /** Since when each index has waited for nothing but reports. */
+    private final Map<String, Long> waitingSince = new HashMap<>();
+
+    private final Map<String, Attempt> attempts = new HashMap<>();
+    private final Set<String> erased = new HashSet<>();
+    private @Nullable IndexStates planned;
+    private long awaitedChanges;
+    private long turn;
+    private long askAt = Deadline.NEVER;
+    private long wakeAt = Deadline.NEVER;
+
+    /** The last step of a build, and how many other entries preceded it. */
+    private record Attempt(long nanos, long otherEntries) {}
+
+    SchemaPlanner(AppliedState<?> state, ReplicaSchema schema, SchemaReports reports, LeaderPort port) {
+        this.state = state;
+        this.schema = schema;
+        this.reports = reports;
+        this.port = port;
+    }
+
+    /** A report has arrived. */
+    void reconsider() {
+        planned = null;
+    }
+
+    long wakeAt() {
+        return wakeAt;
+    }
+
+    /** Returns the entry to append, or null. {@code latest} includes the entries that are not applied yet. */
+    @SuppressWarnings("ReferenceEquality") // another object stands for a change
+    @Nullable
+    Payload step(long now, AppliedState<?> latest) {
+        if (!state.rules().storesSchema() || schema.changes() < awaitedChanges) {
+            return null;
+        }
+        if (schema.isCurrent() && schema.indices() == planned && !Deadline.due(wakeAt, now)) {
+            return null;
+        }
+        wakeAt = Deadline.NEVER;
+        SchemaChange next = null;
+        if (schema.isCurrent()) {
+            planned = schema.indices();
+            next = choose(planned, now);
+        } else if (latest.applied().index() <= state.applied().index()
+                || !Objects.requireNonNull(latest.schema()).isCurrent()) {
+            next = schema.description();
+        }
+        if (next == null) {
+            return null;
+        }
+        wakeAt = Deadline.NEVER;
+        awaitedChanges = schema.changes() + 1;
+        return new Payload.SchemaChanged(next.text());
+    }
+
+    private @Nullable SchemaChange choose(IndexStates indices, long now) {
+        for (var found : reports.stale(SchemaReport::mismatched, now).entrySet()) {
+            if (indices.maintained().containsKey(found.getKey())) {
+                return invalidation(found.getKey(), found.getValue());
+            }
+        }
+        List<SchemaChange> steps = new ArrayList<>();
+        Set<String> outdated = reports.stale(SchemaReport::outdated, now).keySet();
+        for (String id : outdated) {
+            if (indices.maintained().containsKey(id)) {
+                port.warn(
+                        "the index " + id
+                                + " is discarded (a member has not maintained it; it is built again once all members declare it)");
+                return new SchemaChange(Step.DISCARD, id);
+            }
+            steps.add(new SchemaChange(Step.CLEAR, id));
+        }
+        List<String> unbuilt =
+                schema.unbuilt().stream().filter(id -> !outdated.contains(id)).toList();
+        waitingSince.keySet().retainAll(unbuilt);
+        for (String id : unbuilt) {
+            if (mayBegin(id, now)) {
+                return new SchemaChange(Step.BEGIN, id);
+            }
+            ask(now);
+        }
+        for (String name : schema.dropping()) {
+            if (reports.allConfirm(report -> report.dropping().contains(name), now)) {
+                return new SchemaChange(Step.DROP, name);
+            }
+            ask(now);
+        }
+        schema.dropped().stream().filter(this::remains).forEach(name -> steps.add(new SchemaChange(Step.ERASE, name)));
+        indices.building().stream()
+                .filter(id -> !indices.problems().containsKey(id) || mayRetry(id, now))
+                .forEach(id -> steps.add(new SchemaChange(Step.BUILD, id)));
+        if (steps.isEmpty()) {
+            return null;
+        }
+        SchemaChange next = steps.get((int) (turn++ % steps.size()));
+        if (next.step() == Step.BUILD) {
+            attempts.put(next.target(), new Attempt(now, otherEntries()));
+        }
+        return next;
+    }
+
+    private SchemaChange invalidation(String id, String node) {
+        String why = "The index " + id + " is not built, because it did not match its rows on " + node
+                + ". Its function may have changed. Once all members run the same one, run "
+                + Remedy.command("rebuild-index " + id, state.blueprint().group()) + ".";
+        port.warn("the index " + id + " is invalid (" + why + ")");
+        return new SchemaChange(Step.DISCARD, id, why);
+    }
+
+    private boolean mayBegin(String id, long now) {
+        if (reports.anyLacks(id, now)) {
+            waitingSince.remove(id);
+            return false;
+        }
+        return reports.allConfirm(report -> report.applied() >= schema.resetAt(id), now)
+                || now - waitingSince.computeIfAbsent(id, any -> now) >= SILENCE_NANOS;
+    }
+
+    private void ask(long now) {
+        if (askAt == Deadline.NEVER || Deadline.due(askAt, now)) {
+            askAt = Deadline.after(now, SchemaReports.REPEAT_NANOS);
+            reports.ask();
+        }
+        wakeAt = Deadline.earlier(wakeAt, askAt);
+    }
+
+    /** Only a dry run shows whether the row was corrected or memory is free. */
+    private boolean mayRetry(String id, long now) {
+        wakeAt = Deadline.earlier(wakeAt, Deadline.after(now, SchemaReports.REPEAT_NANOS));
+        Attempt last = attempts.get(id);
+        return last == null
+                || now - last.nanos()
+                        >= (last.otherEntries() == otherEntries() ? IDLE_RETRY_NANOS : SchemaReports.REPEAT_NANOS);
+    }
+
+    private long otherEntries() {
+        return state.applied().index() - schema.changes();
+    }
+
+    private boolean remains(String name) {
+        if (!erased.contains(name)
+                && !StoredRelations.hasCells(Objects.requireNonNull(state.table()), name)
+                && SchemaEntries.timersOf(name, state).isEmpty()) {
+            erased.add(name);
+        }
+        return !erased.contains(name);
+    }
+}

@@ -1,0 +1,122 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.schema.ReplicaSchema;
+import io.murmuration.core.model.MachineRpc.SchemaReport;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.internal.IndexStates;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges {@link SchemaReport}s. A member sends its own when it is asked, and repeats it while it has a stale index.
+ * Reports only prompt entries, so one that is late, doubled or lost costs at most time or another build. Not
+ * thread-safe.
+ */
+final class SchemaReports {
+    static final long REPEAT_NANOS = 1_000_000_000;
+    private static final long FRESH_NANOS = 3 * REPEAT_NANOS;
+
+    private final AppliedState<?> state;
+    private final ReplicaSchema schema;
+    private final LeaderPort port;
+    private final Map<Peer, Received> received = new HashMap<>();
+    private @Nullable IndexStates reported;
+    private boolean asked;
+    private long repeatAt = Deadline.NEVER;
+
+    private record Received(SchemaReport report, long freshUntil) {}
+
+    SchemaReports(AppliedState<?> state, ReplicaSchema schema, LeaderPort port) {
+        this.state = state;
+        this.schema = schema;
+        this.port = port;
+    }
+
+    void receive(Peer from, SchemaReport report, long now) {
+        asked |= report.asks();
+        received.merge(
+                from,
+                new Received(report, Deadline.after(now, FRESH_NANOS)),
+                (known, next) -> known.report().applied() > report.applied() && !Deadline.due(known.freshUntil(), now)
+                        ? known
+                        : next);
+        received.keySet().removeIf(peer -> !state.members().contains(peer));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // another object stands for a change
+    void step(long now) {
+        if (!schema.isStored()) {
+            repeatAt = Deadline.NEVER;
+        } else if (asked || schema.indices() != reported || Deadline.due(repeatAt, now)) {
+            reported = schema.indices();
+            SchemaReport own = own(false);
+            boolean stale = !own.outdated().isEmpty() || !own.mismatched().isEmpty();
+            if (asked
+                    || stale
+                    || repeatAt != Deadline.NEVER
+                    || !schema.unbuilt().isEmpty()
+                    || !own.dropping().isEmpty()) {
+                port.tellMembers(own);
+            }
+            asked = false;
+            repeatAt = stale ? Deadline.after(now, REPEAT_NANOS) : Deadline.NEVER;
+        }
+    }
+
+    long wakeAt() {
+        return repeatAt;
+    }
+
+    void ask() {
+        port.tellMembers(own(true));
+    }
+
+    private SchemaReport own(boolean asks) {
+        return schema.report(state.applied().index(), asks);
+    }
+
+    /** The indices that a member has reported since their last reset, each with such a member's node. */
+    Map<String, String> stale(Function<SchemaReport, List<String>> listed, long now) {
+        Map<String, String> all = new TreeMap<>();
+        state.members().everyone().forEach(peer -> {
+            SchemaReport report = fresh(peer, now);
+            if (report != null) {
+                listed.apply(report).stream()
+                        .filter(id -> report.applied() >= schema.resetAt(id))
+                        .forEach(id -> all.putIfAbsent(id, peer.node()));
+            }
+        });
+        return all;
+    }
+
+    /** Whether every member has lately sent such a report. */
+    boolean allConfirm(Predicate<SchemaReport> agrees, long now) {
+        return state.members().everyone().allMatch(peer -> {
+            SchemaReport report = fresh(peer, now);
+            return report != null && agrees.test(report);
+        });
+    }
+
+    /** Whether a member has lately reported that it lacks an index. */
+    boolean anyLacks(String id, long now) {
+        return state.members().everyone().anyMatch(peer -> {
+            SchemaReport report = fresh(peer, now);
+            return report != null && !report.indices().contains(id);
+        });
+    }
+
+    private @Nullable SchemaReport fresh(Peer peer, long now) {
+        if (peer.equals(state.blueprint().self())) {
+            return own(false);
+        }
+        Received last = received.get(peer);
+        return last == null || Deadline.due(last.freshUntil(), now) ? null : last.report();
+    }
+}

@@ -1,0 +1,51 @@
+package io.murmuration.core.apply.schema;
+
+import io.murmuration.core.model.Codec;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.spi.EntityState;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** Describes a release of a machine of entities. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public final class DeclaredSchema {
+    /** A description is one log entry. Beyond this size, it has only a hash of each shape, and then none. */
+    private static final int SHAPES_BYTES_MAX = 48 << 10;
+
+    private DeclaredSchema() {}
+
+    /** The description at an active machine version. */
+    public static StoredSchema of(StateMachine<?> machine, Codec codec, int version) {
+        Kinds kinds = Kinds.of(
+                Objects.requireNonNull(EntityState.in(machine.initial())).schema());
+        MachineOptions.Publishing feed = machine.options().publishing();
+        return new StoredSchema(
+                kinds.describe(version, codec::storedName),
+                bounded(codec.typeShapes()),
+                codec.migrationVersions(),
+                feed == null
+                        ? ""
+                        : codec.storedName(feed.type()) + " " + feed.time().toMillis() + " " + feed.bytes(),
+                Set.of(),
+                false);
+    }
+
+    private static Map<String, String> bounded(Map<String, String> shapes) {
+        if (fits(shapes)) {
+            return shapes;
+        }
+        Map<String, String> hashed = new HashMap<>(shapes);
+        hashed.replaceAll((type, shape) -> "#" + Integer.toHexString(shape.hashCode()));
+        return fits(hashed) ? hashed : Map.of();
+    }
+
+    private static boolean fits(Map<String, String> shapes) {
+        return shapes.toString().getBytes(StandardCharsets.UTF_8).length <= SHAPES_BYTES_MAX;
+    }
+}

@@ -1,0 +1,300 @@
+package io.murmuration.core.apply.schema;
+
+import io.murmuration.core.apply.entities.EntityStore;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.MachineRpc.SchemaReport;
+import io.murmuration.core.model.text.Remedy;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.IndexStates;
+import io.murmuration.machine.internal.IndexStates.Stale;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.SchemaChange;
+import io.murmuration.machine.internal.SchemaChange.Step;
+import io.murmuration.machine.internal.SchemaCheck;
+import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.spi.EntityRefused;
+import io.murmuration.machine.spi.EntityState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the stored schema of one state of entities, and how this release differs from it. It reads the store only
+ * after that schema or an index has changed, so a command costs nothing. Not thread-safe.
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public final class ReplicaSchema {
+    private final StateMachine<?> machine;
+    private final Codec codec;
+    private final Kinds kinds;
+    private final EntityStore store;
+
+    /** What the sample and the scan have found. */
+    private final Set<String> mismatched = new TreeSet<>();
+
+    /** The log index at which entries of each index were last discarded. What was observed earlier is void. */
+    private final Map<String, Long> resetAt = new HashMap<>();
+
+    private long restoredAt;
+    private int version;
+    private long changes;
+    private @Nullable Comparison comparison;
+    private @Nullable IndexStates indices;
+    private @Nullable List<String> undeclaredData;
+
+    /** The relation of each index that is still intact here, although this release cannot maintain it. */
+    private Map<String, String> unmaintained = Map.of();
+
+    /** What is kept of the two descriptions, whose types may be large. */
+    private record Comparison(
+            boolean stored,
+            boolean current,
+            Set<String> substitutes,
+            Map<String, String> indices,
+            Set<String> dropping,
+            Set<String> dropped) {}
+
+    public ReplicaSchema(StateMachine<?> machine, Codec codec, EntityStore store) {
+        this.machine = machine;
+        this.codec = codec;
+        this.kinds = Kinds.of(
+                Objects.requireNonNull(EntityState.in(machine.initial())).schema());
+        this.store = store;
+    }
+
+    /** A snapshot has replaced the state. */
+    public void restored(long index, int machineVersion) {
+        restoredAt = index;
+        mismatched.clear();
+        resetAt.clear();
+        undeclaredData = null;
+        activated(machineVersion);
+    }
+
+    public void activated(int machineVersion) {
+        version = machineVersion;
+        comparison = null;
+        indices = null;
+    }
+
+    /** The table after a change. It changes nothing. */
+    public RowTable evaluate(SchemaChange change, long index) {
+        return (RowTable) change.applyTo(store.table(), kinds, index, version);
+    }
+
+    /** Makes the result of {@link #evaluate} the current table. */
+    public void apply(SchemaChange change, RowTable after, long index) {
+        Set<String> reset = new HashSet<>(indices().maintained().keySet());
+        store.replace(after.withoutWrite());
+        indices = null;
+        reset.removeAll(indices().maintained().keySet());
+        if (change.step() == Step.CLEAR && !indices().maintained().containsKey(change.target())) {
+            reset.add(change.target());
+        }
+        reset.forEach(id -> resetAt.put(id, index));
+        mismatched.removeAll(reset);
+        if (change.step() == Step.DESCRIBE || change.step() == Step.DROP) {
+            comparison = null;
+        } else if (change.step() == Step.ERASE) {
+            undeclaredData = null;
+        }
+        changes++;
+    }
+
+    /** Whether a fold has written a table or kind that the leader knows under another name. */
+    public boolean misplaces(List<RowTable.Edit> edits) {
+        Set<String> substitutes = comparison().substitutes();
+        return !substitutes.isEmpty() && relationsOf(edits).anyMatch(substitutes::contains);
+    }
+
+    /** Marks the indices that the edits of a fold, which are in the store, have left behind. */
+    public void written(List<RowTable.Edit> edits, long index) {
+        if (!isStored()) {
+            return;
+        }
+        for (int at = 0; at < edits.size(); at++) {
+            indices = IndexStates.isMark(edits.get(at).key()) ? null : indices;
+        }
+        var unused = indices();
+        if (!unmaintained.isEmpty()) {
+            unmaintained.forEach((id, relation) -> {
+                if (relationsOf(edits).anyMatch(relation::equals)) {
+                    store.replace(
+                            ((RowTable) IndexStates.marked(store.table(), id, Stale.OUTDATED, index)).withoutWrite());
+                    indices = null;
+                }
+            });
+        }
+    }
+
+    private static Stream<String> relationsOf(List<RowTable.Edit> edits) {
+        return edits.stream()
+                .filter(edit -> edit.value() != null && CellKeys.holdsValue(edit.key()))
+                .map(edit -> StoredRelations.nameOf(edit.key()));
+    }
+
+    /** A check of the state at a log index has found these indices to differ from their rows. */
+    public void found(List<String> ids, long index) {
+        ids.stream().filter(id -> index >= resetAt(id)).forEach(mismatched::add);
+        indices = null;
+    }
+
+    /** Why this release must not serve the state. */
+    public List<String> refusals() {
+        if (isStored()) {
+            return isCurrent() && dropped().isEmpty() ? List.of() : check().refusals(store.table());
+        }
+        try {
+            kinds.requireDeclared(store.table());
+            return List.of();
+        } catch (EntityRefused undeclared) {
+            return List.of(String.valueOf(undeclared.getMessage()));
+        }
+    }
+
+    /** The differences that explain why this release fails at an entry, although they concern no data before it. */
+    public List<String> suspects() {
+        SchemaCheck check = check();
+        List<String> all = new ArrayList<>(check.differences().values());
+        check.stored().relations().keySet().stream()
+                .filter(check::drops)
+                .forEach(name -> all.add("This release drops the " + StoredRelations.label(name)
+                        + ", which commands in the log may still use."
+                        + " Start the previous release, stop using it, run " + Remedy.command("snapshot")
+                        + " on every member, and then deploy this one."));
+        return all;
+    }
+
+    /** The change with which this release replaces the description. */
+    public SchemaChange description() {
+        return new SchemaChange(Step.DESCRIBE, "", check().next().text());
+    }
+
+    private SchemaCheck check() {
+        StoredSchema declared = DeclaredSchema.of(machine, codec, version);
+        return new SchemaCheck(Objects.requireNonNullElse(StoredSchema.read(store.table()), declared), declared, kinds);
+    }
+
+    private Comparison comparison() {
+        if (comparison == null) {
+            SchemaCheck check = check();
+            boolean stored = StoredSchema.existsIn(store.table());
+            Set<String> dropping = new TreeSet<>(check.stored().relations().keySet());
+            kinds.dropping().stream()
+                    .filter(name -> StoredRelations.hasData(store.table(), name))
+                    .forEach(dropping::add);
+            dropping.removeIf(
+                    name -> !check.drops(name) || check.stored().dropped().contains(name));
+            comparison = new Comparison(
+                    stored,
+                    stored && check.next().text().equals(check.stored().text()),
+                    check.substitutes(),
+                    check.declared().indices(),
+                    dropping,
+                    check.stored().dropped());
+        }
+        return comparison;
+    }
+
+    /** With a description, this is the same object until something of it changes. */
+    public IndexStates indices() {
+        if (indices == null || !isStored()) {
+            IndexStates read = IndexStates.read(store.table());
+            unmaintained = new TreeMap<>(read.maintained());
+            unmaintained
+                    .entrySet()
+                    .removeIf(each -> kinds.declares(each.getValue(), each.getKey())
+                            || read.stale().containsKey(each.getKey()));
+            indices = read;
+        }
+        return indices;
+    }
+
+    /** The declared indices that wait for their build to begin. */
+    public List<String> unbuilt() {
+        IndexStates known = indices();
+        return comparison().indices().entrySet().stream()
+                .filter(each -> !known.maintained().containsKey(each.getKey())
+                        && !known.problems().containsKey(each.getKey()))
+                .filter(each -> isStored() || StoredRelations.hasData(store.table(), each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The indices whose entries are wrong on this replica for one cause. */
+    public List<String> stale(Stale cause) {
+        IndexStates known = indices();
+        Map<String, Stale> all = new TreeMap<>(known.stale());
+        mismatched.stream()
+                .filter(known.maintained()::containsKey)
+                .forEach(id -> all.putIfAbsent(id, Stale.MISMATCHED));
+        all.values().removeIf(each -> each != cause);
+        return List.copyOf(all.keySet());
+    }
+
+    public SchemaReport report(long applied, boolean asks) {
+        return new SchemaReport(
+                applied,
+                asks,
+                List.copyOf(kinds.indexIds()),
+                List.copyOf(dropping()),
+                stale(Stale.OUTDATED),
+                stale(Stale.MISMATCHED));
+    }
+
+    List<String> undeclaredData() {
+        if (undeclaredData == null) {
+            undeclaredData = StoredRelations.in(store.table()).stream()
+                    .filter(name -> !kinds.declares(name))
+                    .toList();
+        }
+        return undeclaredData;
+    }
+
+    /** Whether the state has a description. */
+    public boolean isStored() {
+        return comparison().stored();
+    }
+
+    /** Whether that is this release's. */
+    public boolean isCurrent() {
+        return comparison().current();
+    }
+
+    /** The relations that this release asks to drop, and that are still there. */
+    public Set<String> dropping() {
+        return comparison().dropping();
+    }
+
+    public Set<String> dropped() {
+        return comparison().dropped();
+    }
+
+    public Set<String> mismatched() {
+        return mismatched;
+    }
+
+    public long resetAt(String id) {
+        return resetAt.getOrDefault(id, restoredAt);
+    }
+
+    /** Counts the applied changes. */
+    public long changes() {
+        return changes;
+    }
+
+    public Kinds kinds() {
+        return kinds;
+    }
+}
