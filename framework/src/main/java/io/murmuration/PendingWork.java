@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an operator see and unblock a group's timers and effects. Thread-safe.
+ * Lets an operator see and unblock a group's timers and effects, and rebuild its indices. Thread-safe.
  *
  * <p>Lists show this node's replica and need no quorum. Changes go through the log, need feature level 5, and take
  * effect at most once for each call. They fail like a command, or with {@link DeclinedException} if there is nothing to
@@ -83,6 +83,19 @@ public interface PendingWork {
      * @return a stage that completes when the change is applied
      */
     CompletionStage<Void> discardEffect(UUID id, Duration timeout);
+
+    /**
+     * Builds an index again from its rows, in the background. Writes continue, and reads of the index fail until it is
+     * complete. Needs feature level 7. In a sharded service, this concerns one shard.
+     *
+     * @param index the index as {@link Replica#explain} names it, such as {@code orders.status}
+     * @param timeout how long to wait
+     * @return a stage that completes when the request is applied, which is before the build ends
+     * @since 0.5.0
+     */
+    default CompletionStage<Void> rebuildIndex(String index, Duration timeout) {
+        throw new UnsupportedOperationException("This implementation cannot rebuild an index.");
+    }
 
     /**
      * A part of a list. An item that stays pending is on exactly one page.

@@ -12,6 +12,7 @@ import io.murmuration.tool.admin.MembersCommand;
 import io.murmuration.tool.admin.OkToStopCommand;
 import io.murmuration.tool.admin.ProjectionsCommand;
 import io.murmuration.tool.admin.PurgeCommand;
+import io.murmuration.tool.admin.RebuildIndexCommand;
 import io.murmuration.tool.admin.ReseedCommand;
 import io.murmuration.tool.admin.ShardsCommand;
 import io.murmuration.tool.admin.SnapshotCommand;
@@ -63,6 +64,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             TimersCommand.class,
             ProjectionsCommand.class,
             EffectsCommand.class,
+            RebuildIndexCommand.class,
             MembersCommand.class,
             TransferCommand.class,
             SnapshotCommand.class,

@@ -52,7 +52,8 @@ record GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadlin
             "timers/retry",
             "timers/discard",
             "effects/retry",
-            "effects/discard");
+            "effects/discard",
+            "indices/rebuild");
 
     /** In election timeouts: a group without a leader for this long needs an operator, not a longer wait. */
     private static final int LEADERLESS_TIMEOUTS = 20;
@@ -89,6 +90,7 @@ record GroupActions(LocalNode node, Backups backups, Replica<?> replica, Deadlin
             case "timers/discard" -> intervene(timerId(body.allowing("id")), pending::discardTimer);
             case "effects/retry" -> intervene(effectId(body.allowing("id")), pending::retryEffect);
             case "effects/discard" -> intervene(effectId(body.allowing("id")), pending::discardEffect);
+            case "indices/rebuild" -> intervene(body.allowing("index").name("index"), pending::rebuildIndex);
             default -> {
                 body.allowing();
                 yield startWithoutFields(action);

@@ -1,12 +1,10 @@
 package io.murmuration.tool.admin;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Completed;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.PendingPage;
 import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.tool.cli.CommandException;
-import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient;
 import io.murmuration.tool.client.NodeClient.Response;
@@ -83,25 +81,7 @@ abstract class PendingCommand<T> extends ServiceCommand {
     public final Integer call() {
         checkService(service);
         requireFittingArguments("\"" + noun + "s " + action.name().toLowerCase(Locale.ROOT) + "\"");
-        List<NodeClient> nodes = connection.open();
-        boolean fine = service == null ? inGroup(nodes, output::document) : inService(nodes);
-        return fine ? ExitCodes.FINE : ExitCodes.PROBLEM;
-    }
-
-    private boolean inService(List<NodeClient> nodes) {
-        ObjectNode all = Output.object().put("service", service);
-        ArrayNode results = all.putArray("groups");
-        List<String> shards = firstAnswer(nodes, this::shards);
-        List<String> withoutWork = new ArrayList<>();
-        List<String> failed = inEach(shards, () -> inGroup(nodes, results::add), (group, why) -> {
-            output.line("Group %s: %s", group, why);
-            results.addObject().put("group", group).put("why", why);
-            if (RefusalCause.of(why) == RefusalCause.NONE_SET_ASIDE) {
-                withoutWork.add(group);
-            }
-        });
-        output.document(all);
-        return withoutWork.containsAll(failed);
+        return inGroupOrShards(this::inGroup, why -> RefusalCause.of(why) == RefusalCause.NONE_SET_ASIDE);
     }
 
     private boolean inGroup(List<NodeClient> nodes, Consumer<ObjectNode> result) {

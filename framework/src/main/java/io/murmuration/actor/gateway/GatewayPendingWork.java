@@ -77,6 +77,12 @@ record GatewayPendingWork(
         return change(Kind.DISCARD_EFFECT, id.toString(), timeout);
     }
 
+    @Override
+    public CompletionStage<Void> rebuildIndex(String index, Duration timeout) {
+        RequestSubmitter.require(index != null, "The index is null; pass its name, such as \"orders.status\".");
+        return change(Kind.REBUILD_INDEX, index, timeout);
+    }
+
     /** Leaves an id as it is, and turns a long or odd key into its id. */
     private static String name(String id) {
         RequestSubmitter.require(id != null, "The timer's id is null; pass its key.");

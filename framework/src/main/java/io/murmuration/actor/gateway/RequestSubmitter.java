@@ -171,10 +171,12 @@ public final class RequestSubmitter {
     }
 
     CompletionStage<Void> intervene(SystemCommand intervention, Duration timeout) {
+        String needs = intervention.kind() == SystemCommand.Kind.REBUILD_INDEX
+                ? " Rebuilding an index needs feature level 7, which is active once all members run 0.5.0"
+                : " Retrying or discarding needs feature level 5, which is active once all members run 0.3.0";
         return explained(
                 submit(intervention, timeout),
-                " Retrying or discarding needs feature level 5, which is active once all members run 0.3.0 or later and"
-                        + " none holds it back with murmuration.feature-level-max.");
+                needs + " or later and none holds it back with murmuration.feature-level-max.");
     }
 
     /** Appends a hint if the leader refuses the command as unsupported. */
