@@ -103,7 +103,10 @@ final class ActivationChecker {
                         "The command at " + entry.id() + " needs a feature level that is not active.");
             } else if (!(entry.payload() instanceof Payload.NoOp || entry.payload() instanceof Payload.OpenSession)) {
                 require(
-                        committedLevel >= FeatureLevel.MANAGED_STATE,
+                        committedLevel
+                                >= (entry.payload() instanceof Payload.SchemaChanged
+                                        ? FeatureLevel.KEPT_WORK
+                                        : FeatureLevel.MANAGED_STATE),
                         EventFormatter.of(entry) + " needs a feature level that is not active.");
             }
         }

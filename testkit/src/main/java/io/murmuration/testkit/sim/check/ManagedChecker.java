@@ -89,6 +89,12 @@ public final class ManagedChecker {
                 .orElse(null);
     }
 
+    /** Returns what a state of the node's group has become at a later index, with no fold in between. */
+    Object advanced(SimNode node, Object state, long from, long to) {
+        ManagedLog log = logOf(node);
+        return log == null ? state : log.schema.advanced(state, from, to);
+    }
+
     void won(SimNode node, long term) {
         won.add(new Won(node.name(), node.groupId(), term));
     }

@@ -18,12 +18,15 @@ import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.internal.SchemaChange;
+import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.check.ManagedModel.Effect;
 import io.murmuration.testkit.sim.check.ManagedModel.Timer;
@@ -52,8 +55,10 @@ import org.jspecify.annotations.Nullable;
 final class ManagedLog {
     private static final long POSTPONE_MILLIS = 5_000;
     private static final long PROBE_MILLIS = 1_000;
+    private static final int ERASED_TIMERS_MAX = 256;
 
     final ManagedModel model;
+    final SchemaLog schema;
     private final SimGroup group;
     private final UUID id;
     private final ManagedTally tally;
@@ -102,6 +107,7 @@ final class ManagedLog {
         this.time = start.time();
         this.featureLevel = start.featureLevel();
         this.model = new ManagedModel(start.managed(), group.codec());
+        this.schema = new SchemaLog(group, model.version);
         model.queues().forEach(queue -> queue.forEach(effect -> emitted.put(effect.id(), effect)));
         passed.add(new Passed(model.summary(), false, false));
     }
@@ -109,6 +115,7 @@ final class ManagedLog {
     void committed(Entry entry) {
         if (entry.index() == first + entries.size() + 1) {
             entries.add(entry);
+            schema.committed(entry);
         }
     }
 
@@ -125,7 +132,7 @@ final class ManagedLog {
         return term;
     }
 
-    /** How many ticks, completions and changes of the retention the model has passed. */
+    /** How many ticks, completions, and changes of the retention or the schema the model has passed. */
     long leaderEntries() {
         return leaderEntries;
     }
@@ -198,6 +205,7 @@ final class ManagedLog {
     private void pass(Entry entry, @Nullable Fold fold) {
         time = time.at(entry.timeMillis());
         model.expireKeys(time.elapsedMillis());
+        state = schema.advanced(state, entry.index() - 1, entry.index());
         Payload payload = entry.payload();
         Reply.Aborted aborted = null;
         if (payload instanceof Payload.Aborted decision) {
@@ -228,6 +236,8 @@ final class ManagedLog {
             hold(entry, held);
         } else if (payload instanceof Payload.EffectCompleted completion) {
             complete(entry, completion, aborted, fold);
+        } else if (payload instanceof Payload.SchemaChanged changed) {
+            change(SchemaChange.parse(changed.change()));
         } else if (payload instanceof Payload.RetentionSet set) {
             leaderEntries++;
             model.retention = set.retention();
@@ -255,6 +265,21 @@ final class ManagedLog {
         }
         RequestModel.requireNoneLost(state, model, entry.index());
         passed.add(new Passed(model.summary(), fold != null, keyReused));
+    }
+
+    private void change(SchemaChange change) {
+        // A blocked build is tried again even in an idle group.
+        leaderEntries += change.step() == SchemaChange.Step.BLOCK ? 0 : 1;
+        if (change.step() == SchemaChange.Step.DESCRIBE) {
+            model.cancel(Maintenance.INDEX.timer().key());
+        } else if (change.step() == SchemaChange.Step.ERASE && StoredRelations.isKind(change.target())) {
+            model.timers().stream()
+                    .map(Timer::key)
+                    .filter(key -> key.startsWith(change.target() + "/"))
+                    .sorted(KeyRange::compare)
+                    .limit(ERASED_TIMERS_MAX)
+                    .forEach(model::cancel);
+        }
     }
 
     private void intervene(Entry entry, SystemCommand intervention) {
@@ -492,8 +517,7 @@ final class ManagedLog {
 
     @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
     private void beginIndexChanges() {
-        EntityState<?> declared =
-                EntityState.in(group.releases().get(group.releases().size() - 1).initial());
+        EntityState<?> declared = EntityState.in(group.lastRelease().initial());
         if (declared != null
                 && Maintenance.changesIndices(
                         declared.with(
@@ -506,7 +530,7 @@ final class ManagedLog {
 
     /** A migration that uses rows becomes a timer. */
     private boolean defersMigration(Entry entry, int version) {
-        StateMachine<?> release = group.releases().get(group.releases().size() - 1);
+        StateMachine<?> release = group.lastRelease();
         Command<?> command = Objects.requireNonNull(release.options().upgrade()).command(model.version, version);
         Meta meta = time.meta(entry.index(), entry.term(), id, version);
         if (command == null || !throwsIn(release, WithoutRows.of(state), command, meta)) {

@@ -5,6 +5,7 @@ import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
@@ -16,6 +17,7 @@ import io.murmuration.testkit.sim.model.OperatorCall;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.model.StateInvariant;
+import io.murmuration.testkit.sim.model.States;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +48,7 @@ final class OutcomeChecker {
     private final List<StateInvariant> laws;
     private final List<@Nullable Folded> folded = new ArrayList<>();
     private final SimGroup group;
+    private final SchemaLog schema;
     private final List<Payload> log = new ArrayList<>();
     private final Set<SimCall> calls = new HashSet<>();
     private final Map<Long, Image<?>> taken = new HashMap<>();
@@ -72,6 +75,7 @@ final class OutcomeChecker {
 
     OutcomeChecker(SimGroup group, CallLog callers) {
         this.group = group;
+        this.schema = new SchemaLog(group, 0);
         this.laws = group.laws();
         this.callers = callers;
         Object initial = group.machine().initial();
@@ -82,6 +86,7 @@ final class OutcomeChecker {
         for (Entry entry : entries) {
             if (entry.index() == log.size() + 1) {
                 log.add(entry.payload());
+                schema.committed(entry);
             }
         }
     }
@@ -144,7 +149,7 @@ final class OutcomeChecker {
     /** A snapshot must hold the state at its index, and the same metadata on every node. */
     void taken(SimNode node, Image<?> image) {
         long index = image.last().index();
-        if (checksState(index) && !stateAt(index).equals(image.state())) {
+        if (checksState(index) && !States.areSame(stateAt(index), image.state(), group)) {
             throw Invariant.SAME_STATE.violatedBy(
                     node.name() + " took a snapshot at index " + index + " with the state " + image.state()
                             + ", but the state at that index is " + stateAt(index) + "." + hint());
@@ -181,18 +186,19 @@ final class OutcomeChecker {
     }
 
     private boolean isSame(Applied<?, ?> one, Applied<?, ?> other, long index) {
+        if (checksState(index) && !States.areSame(one.state(), other.state(), group)) {
+            return false;
+        }
         if (group.releases().size() > 1 && one.reason() != null && other.reason() != null) {
             // A release may reword a rejection.
             wordings.computeIfAbsent(index, first -> new HashSet<>()).add(other.reason());
-            return (!checksState(index) || one.state().equals(other.state()))
-                    && Objects.equals(one.rejection(), other.rejection())
+            return Objects.equals(one.rejection(), other.rejection())
                     && one.actions().equals(other.actions());
         }
-        return checksState(index)
-                ? one.equals(other)
-                : Objects.equals(one.reply(), other.reply())
-                        && Objects.equals(one.reason(), other.reason())
-                        && one.actions().equals(other.actions());
+        return (!checksState(index) || Objects.equals(one.rejection(), other.rejection()))
+                && Objects.equals(one.reply(), other.reply())
+                && Objects.equals(one.reason(), other.reason())
+                && one.actions().equals(other.actions());
     }
 
     /** A fold that modifies its input state, instead of returning a new one, corrupts it for every other holder. */
@@ -299,10 +305,17 @@ final class OutcomeChecker {
         }
         if (call.answer instanceof Reply.Aborted aborted) {
             requireAborted(call, aborted, logged == call || call.deduplicated);
-        } else if (call.command instanceof OperatorCall) {
+        } else if (call.command instanceof OperatorCall operator) {
             if (logged != call) {
                 throw Invariant.TRUE_ANSWER.violatedBy(call + " was answered with index " + call.index
                         + ", which holds " + payloadAt(call.index) + ".");
+            }
+            if (operator.kind() == SystemCommand.Kind.REBUILD_INDEX
+                    && (call.answer instanceof Reply.Declined)
+                            != SchemaLog.indicesNamed(operator.key(), States.cells(stateAt(call.index)))
+                                    .isEmpty()) {
+                throw Invariant.TRUE_ANSWER.violatedBy(call + " was answered with " + call.answer
+                        + ", which contradicts the description at index " + call.index + ".");
             }
         } else if (write) {
             requireTrue(call, logged == call || call.deduplicated);
@@ -351,7 +364,7 @@ final class OutcomeChecker {
 
     void read(SimCall call, Object state, long applied) {
         Object expected = stateAt(applied);
-        if (!expected.equals(state)) {
+        if (!States.areSame(expected, state, group)) {
             throw Invariant.TRUE_READ.violatedBy(call + " on " + call.node + " read " + state + " at index " + applied
                     + ", but the state at that index is " + expected + ".");
         }
@@ -361,9 +374,9 @@ final class OutcomeChecker {
         for (int at = (int) Math.min(index, folded.size() - 1L); at > 0; at--) {
             Folded there = folded.get(at);
             if (there != null) {
-                return there.result().state();
+                return schema.advanced(there.result().state(), at, index);
             }
         }
-        return start.state();
+        return schema.advanced(start.state(), 0, index);
     }
 }

@@ -13,6 +13,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.testkit.sim.model.Invariant;
+import io.murmuration.testkit.sim.model.States;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
@@ -190,7 +191,9 @@ public final class SuccessorChecker implements SimObserver {
 
     private void requireState(SimNode node, long index, Object state) {
         Map.Entry<Long, Object> expected = states.floorEntry(index);
-        if (expected == null || !expected.getValue().equals(state)) {
+        if (expected == null
+                || !States.areSame(
+                        managed.advanced(node, expected.getValue(), expected.getKey(), index), state, node.group())) {
             throw Invariant.SUCCESSION.violatedBy(node.name() + " has the state " + state + " at index " + index
                     + (expected == null ? ", before its group's start." : " instead of " + expected.getValue() + "."));
         }

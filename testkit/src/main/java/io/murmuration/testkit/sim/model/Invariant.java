@@ -82,7 +82,7 @@ public enum Invariant {
     TABLE_REFILLS("A replica whose table is corrupt takes another member's state."),
     TABLE_BOUNDED(
             "Changes and dry runs stay within their budget, and no table, cursor or checkpoint outlasts its use."),
-    INDEX_MATCHES("A complete index has exactly the entries that its rows call for."),
+    INDEX_MATCHES("An index that a replica serves has exactly the entries that its rows call for."),
     ANSWER_ONCE("A request is on its way, or its answer is, until the sender has folded one answer."),
     LOG_BOUNDED("A log stays within its share of the heap, apart from entries that are not committed and durable."),
     MEMORY_BOUNDED("A node's memory budget counts what its replicas hold, and they evict or refuse at its limits."),

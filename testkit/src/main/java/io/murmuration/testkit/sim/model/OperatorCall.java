@@ -9,13 +9,17 @@ import io.murmuration.machine.internal.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's change to pending work, which a built-in workload submits like a command. It has no fold.
+ * An operator's change to pending work or to an index, which a built-in workload submits like a command. It has no
+ * fold.
  *
- * @param key the key of the timer, or that of the effect
+ * @param key the key of the timer, that of the effect, or the name of the index
  */
 public record OperatorCall(Kind kind, String key) implements Command<Void> {
     /** Takes the id of an effect from a node's list, as an operator does. That list may be stale. */
     public SystemCommand on(@Nullable Machine<?> listed, SimCodec codec) {
+        if (kind == Kind.REBUILD_INDEX) {
+            return new SystemCommand(kind, key);
+        }
         if (listed == null || !(kind == Kind.RETRY_EFFECT || kind == Kind.DISCARD_EFFECT)) {
             return new SystemCommand(kind, ManagedState.Timer.idOf(key));
         }

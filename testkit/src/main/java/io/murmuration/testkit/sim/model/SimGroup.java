@@ -6,6 +6,8 @@ import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,26 @@ public record SimGroup(
     /** The first release. */
     public StateMachine<?> machine() {
         return releases.get(0);
+    }
+
+    public StateMachine<?> lastRelease() {
+        return releases.get(releases.size() - 1);
+    }
+
+    /**
+     * The indices that only some releases declare for the same machine version. Replicas may differ in their entries.
+     */
+    public Set<String> optionalIndices() {
+        Set<String> optional = new TreeSet<>();
+        for (StateMachine<?> release : releases) {
+            int version = release.options().version();
+            Set<String> own = States.indices(release, version);
+            Set<String> last = States.indices(lastRelease(), version);
+            Stream.concat(own.stream(), last.stream())
+                    .filter(id -> own.contains(id) != last.contains(id))
+                    .forEach(optional::add);
+        }
+        return optional;
     }
 
     /** Whether a release relies on dry runs to survive a fold that throws. */

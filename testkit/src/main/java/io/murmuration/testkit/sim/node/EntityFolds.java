@@ -8,10 +8,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
-import io.murmuration.machine.internal.IndexCheck;
-import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.model.Invariant;
@@ -82,7 +79,7 @@ final class EntityFolds implements StateMachine.Observer {
             requireOwnTimers(key, result.actions());
         }
         if (meta.index() % INDEX_CHECK_INTERVAL == 0) {
-            requireIndices(Kinds.of(after.schema()), table, meta);
+            IndexChecks.requireMatching(node, after, after.with(table), meta.index());
         }
         if (table.size() != after.size()) {
             throw Invariant.SAME_STATE.violatedBy(node.name() + " counts " + after.size() + " entities at index "
@@ -128,21 +125,6 @@ final class EntityFolds implements StateMachine.Observer {
         return Optional.of(((Cells) state.table()).cell(key))
                 .filter(Cells.Cell::exists)
                 .map(Cells.Cell::value);
-    }
-
-    private void requireIndices(Kinds kinds, Cells table, Meta meta) {
-        if (!kinds.needMaintenance()) {
-            return;
-        }
-        IndexCheck check = new IndexCheck(kinds, table);
-        table.scan(new byte[0], CellKeys.end(), false, cell -> {
-            check.add(cell.key(), cell.value());
-            return true;
-        });
-        if (check.mismatch() != null) {
-            throw Invariant.INDEX_MATCHES.violatedBy(
-                    node.name() + " at index " + meta.index() + ": " + check.mismatch());
-        }
     }
 
     private void requireOwnTimers(String key, List<Action> actions) {

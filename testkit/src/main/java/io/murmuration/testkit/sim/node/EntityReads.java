@@ -47,8 +47,9 @@ public final class EntityReads {
         }
     }
 
+    /** Returns the answer to a query, or why it is refused. */
     @SuppressWarnings("unchecked") // the state is that of this machine
-    private static <S> Object answer(StateMachine<S> machine, Object state, Query<?> query) {
+    public static <S> Object answer(StateMachine<S> machine, Object state, Query<?> query) {
         try {
             return machine.answer((S) state, query);
         } catch (EntityRefused refused) {

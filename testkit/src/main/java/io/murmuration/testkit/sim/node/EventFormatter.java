@@ -11,6 +11,7 @@ import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import java.util.List;
 import java.util.Set;
@@ -71,6 +72,9 @@ public final class EventFormatter {
                     + (keyed == null ? "" : " key " + keyed.key());
         } else if (payload instanceof Payload.Held || payload instanceof Payload.Resume) {
             return " " + payload;
+        } else if (payload instanceof Payload.SchemaChanged changed) {
+            SchemaChange change = SchemaChange.parse(changed.change());
+            return " schema " + (change.step() + " " + change.target()).strip();
         } else if (payload instanceof Payload.Aborted aborted) {
             return contents(aborted.original()) + " aborted " + aborted.reply().cause();
         }

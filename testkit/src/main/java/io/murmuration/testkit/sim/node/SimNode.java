@@ -31,6 +31,7 @@ import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.model.SimGroup;
+import io.murmuration.testkit.sim.model.States;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.io.StreamCorruptedException;
 import java.util.List;
@@ -671,7 +672,7 @@ public final class SimNode {
     /** Returns a state of this replica in a form that stays readable, even if its table is corrupt. */
     public Object detached(@Nullable Object state) {
         Object present = Objects.requireNonNull(state);
-        return EntityState.in(present) == null ? present : disk.tables().inspect(() -> EntityState.detached(present));
+        return EntityState.in(present) == null ? present : disk.tables().inspect(() -> States.detached(present));
     }
 
     /** Returns an equal image that needs no table, for its entities or for its timers, effects and keys. */

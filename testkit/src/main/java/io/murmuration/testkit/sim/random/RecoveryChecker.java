@@ -106,6 +106,7 @@ final class RecoveryChecker {
         lastCalls(call -> call.status == SimCall.Status.OK);
         simulation.projections().demand();
         retryTimers();
+        IndexRecovery.demand(engine, group, this::awaitHealthy);
         simulation.holdAppends(true);
         await(this::caughtUp, "not all replicas have applied the same entries");
         equal();

@@ -110,6 +110,11 @@ public final class SimClients implements CallLog {
         call(0, node, new OperatorCall(SystemCommand.Kind.RETRY_TIMERS, ""), null, false, callTimeout);
     }
 
+    /** Lets an operator rebuild an index. */
+    void rebuild(SimNode node, String index) {
+        call(0, node, new OperatorCall(SystemCommand.Kind.REBUILD_INDEX, index), null, false, callTimeout);
+    }
+
     private void lastCommand(SimNode node) {
         Command<?> command = next(0);
         // A member that lost its disk early may block the feature level that keys need.

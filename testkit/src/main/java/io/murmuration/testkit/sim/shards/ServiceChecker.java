@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the histories of the shards: while they grow, and against each other at the end. Not thread-safe. */
@@ -60,6 +61,7 @@ final class ServiceChecker implements SimObserver {
     private final Set<Integer> inconsistent = new HashSet<>();
 
     private final Map<SimNode, Peer> lostDisks = new HashMap<>();
+    private final SchemaSteps steps = new SchemaSteps();
     private long leaders;
 
     ServiceChecker(ServiceSimulation simulation, ServiceRun run) {
@@ -142,6 +144,15 @@ final class ServiceChecker implements SimObserver {
         }
     }
 
+    @Override
+    public void stepped(SimNode node) {
+        steps.stepped(node, this::stateAfter);
+    }
+
+    private @Nullable Object stateAfter(History history) {
+        return history.length == 0 ? run.service().machine().initial() : states.get(history);
+    }
+
     private void applied(SimNode node, Traced state) {
         int shard = node.place() - 1;
         History history = state.history();
@@ -194,6 +205,12 @@ final class ServiceChecker implements SimObserver {
 
     /** Compares what a table of entities has answered with the state that its history has led to. */
     void read(@Nullable Query<?> query, TracedService.Answer answer) {
+        if (steps.after(answer.history()).stream()
+                .map(later ->
+                        query == null ? later : EntityReads.answer(run.service().machine(), later, query))
+                .anyMatch(expected -> expected.equals(answer.reply()))) {
+            return;
+        }
         Object state = states.get(answer.history());
         if (state != null && query != null) {
             EntityReads.requireAnswer(run.service().machine(), query, state, answer.reply());
@@ -213,7 +230,7 @@ final class ServiceChecker implements SimObserver {
     /** Whether a shard may have refused a page, as it does while an index is being built. */
     boolean mayRefuse(TracedService.Browse browse, List<History> floors) {
         Collection<Object> candidates = hasForked()
-                ? states.values()
+                ? Stream.concat(states.values().stream(), steps.all()).toList()
                 : statesSince(floors).stream().flatMap(List::stream).toList();
         return candidates.stream()
                 .anyMatch(state -> PageChecker.entries(browse.source(), browse.range(), state)
@@ -225,8 +242,8 @@ final class ServiceChecker implements SimObserver {
         for (int shard = 0; shard < longest.length; shard++) {
             List<Object> ofShard = new ArrayList<>();
             for (History at = longest[shard]; at != null && at.length >= floors.get(shard).length; at = at.previous) {
-                ofShard.add(Objects.requireNonNull(
-                        at.length == 0 ? run.service().machine().initial() : states.get(at)));
+                ofShard.add(Objects.requireNonNull(stateAfter(at)));
+                ofShard.addAll(steps.after(at));
             }
             candidates.add(ofShard);
         }

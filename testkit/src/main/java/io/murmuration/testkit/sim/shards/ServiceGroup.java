@@ -123,6 +123,12 @@ final class ServiceGroup extends EngineGroup {
         }
 
         @Override
+        public void stepped(SimNode node) {
+            super.stepped(node);
+            simulation.checker().stepped(node);
+        }
+
+        @Override
         public void won(SimNode node, long term) {
             super.won(node, term);
             simulation.checker().won(node, term);

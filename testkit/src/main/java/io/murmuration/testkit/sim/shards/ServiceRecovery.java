@@ -13,6 +13,7 @@ import io.murmuration.testkit.sim.disk.SimTableDisk;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.node.EventFormatter;
+import io.murmuration.testkit.sim.node.IndexChecks;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.shards.TracedService.Parcel;
 import io.murmuration.testkit.sim.shards.TracedService.Traced;
@@ -96,7 +97,19 @@ final class ServiceRecovery {
         simulation.checker().requireConsistent(states);
         simulation.clients().requireHonest(states);
         await(Invariant.PLACEMENT_SETTLES, settling(), this::whyNotAtRest);
+        if (simulation.service().machine().options().entities()) {
+            await(Invariant.LIVENESS, settling(), this::whyNotIndexed);
+        }
         groups().boxed().flatMap(shard -> operator.replicas(shard).stream()).forEach(this::requireNoLeak);
+    }
+
+    private @Nullable String whyNotIndexed() {
+        return groups().boxed()
+                .flatMap(shard -> operator.replicas(shard).stream())
+                .filter(node -> node.machine() != null)
+                .flatMap(node -> Stream.ofNullable(IndexChecks.whyUnsettled(node)))
+                .findFirst()
+                .orElse(null);
     }
 
     private void requireNoLeak(SimNode node) {

@@ -1,0 +1,94 @@
+package io.murmuration.testkit.sim.model;
+
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.IndexStates;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.spi.EntityState;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Copies and compares the states of replicas, whose releases may declare different tables and indices. */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public final class States {
+    /** The bytes that precede the id of an index in the keys of its entries and its mark. */
+    private static final int SPACE_BYTES = 3;
+
+    private States() {}
+
+    /** The cells of a state of entities. */
+    public static Cells cells(Object state) {
+        return (Cells) entities(state).table();
+    }
+
+    /** The declarations of the release to which a state of entities belongs. */
+    public static Kinds kinds(Object state) {
+        return Kinds.of(entities(state).schema());
+    }
+
+    public static Object with(Object state, Cells cells) {
+        return EntityState.rewrapped(state, entities(state).with(cells));
+    }
+
+    private static EntityState<?> entities(Object state) {
+        return Objects.requireNonNull(EntityState.in(state));
+    }
+
+    /** Copies a state of entities into plain objects, including the cells that its release does not declare. */
+    public static Object detached(Object state) {
+        Object plain = EntityState.detached(state);
+        Cells[] copy = {cells(plain)};
+        if (kinds(state).arePlain()) {
+            cells(state).scan(CellKeys.endOfKind(""), CellKeys.end(), false, cell -> {
+                copy[0] = copy[0].with(copy[0].cell(cell.key()), cell.value(), 1);
+                return true;
+            });
+        }
+        return with(plain, copy[0]);
+    }
+
+    /** Whether two states are equal, except for the entries of {@link SimGroup#optionalIndices}. */
+    public static boolean areSame(Object one, Object other, SimGroup group) {
+        if (one.equals(other)) {
+            return true;
+        }
+        if (!group.hasEntities() || !EntityState.rewrapped(one, "").equals(EntityState.rewrapped(other, ""))) {
+            return false;
+        }
+        Set<String> optional = group.optionalIndices();
+        Predicate<byte[]> shared = key -> !IndexStates.isLocal(key) || !optional.contains(indexOf(key));
+        return contents(one, shared).equals(contents(other, shared));
+    }
+
+    /** The keys and values of some cells, in order. */
+    public static List<Object> contents(Object state, Predicate<byte[]> keys) {
+        List<Object> all = new ArrayList<>();
+        cells(state)
+                .scan(
+                        new byte[0],
+                        CellKeys.end(),
+                        false,
+                        cell -> !keys.test(cell.key()) || all.add(List.of(ByteBuffer.wrap(cell.key()), cell.value())));
+        return all;
+    }
+
+    /** The id of the index that has an entry or a mark. */
+    public static String indexOf(byte[] key) {
+        String text = new String(key, StandardCharsets.ISO_8859_1);
+        return text.substring(SPACE_BYTES, text.indexOf(0, SPACE_BYTES));
+    }
+
+    /** The ids of the indices that a release declares for a machine version. */
+    public static Set<String> indices(StateMachine<?> release, int version) {
+        Set<String> ids = new TreeSet<>();
+        kinds(release.initial()).describe(version, Class::getName).values().forEach(part -> ids.addAll(part.indices()));
+        return ids;
+    }
+}
