@@ -11,6 +11,7 @@ import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.machine.internal.SchemaChange;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Locale;
@@ -77,6 +78,10 @@ record JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) implement
         } else if (payload instanceof Payload.MembersSet set) {
             line.put("type", "members");
             line.set("members", Json.of(set.members()));
+        } else if (payload instanceof Payload.SchemaChanged changed) {
+            SchemaChange change = SchemaChange.parse(changed.change());
+            line.put("type", "schema").put("step", change.step().name().toLowerCase(Locale.ROOT));
+            line.put("target", change.target()).put("detail", change.detail());
         } else if (payload instanceof Payload.NoOp) {
             line.put("type", "no-op");
         } else {

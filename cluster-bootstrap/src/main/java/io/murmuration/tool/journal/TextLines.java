@@ -8,9 +8,12 @@ import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.text.Printable;
+import io.murmuration.machine.internal.SchemaChange;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints entries and records as text, one per line. */
 record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.Sink {
@@ -65,6 +68,13 @@ record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.S
         }
         if (payload instanceof Payload.MembersSet set) {
             return "members  " + TextFormat.of(set.members());
+        }
+        if (payload instanceof Payload.SchemaChanged changed) {
+            SchemaChange change = SchemaChange.parse(changed.change());
+            String detail = change.detail().replace('\t', ' ').replace("\n", "; ");
+            return Stream.of("schema", change.step().name().toLowerCase(Locale.ROOT), change.target(), detail)
+                    .filter(part -> !part.isEmpty())
+                    .collect(Collectors.joining("  "));
         }
         if (payload instanceof Payload.NoOp) {
             return "no-op";

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 /** The journal tool prints the entries about blocked timers and effects, each on one line. */
 final class EntryLinesTest {
     private static final List<Payload> PAYLOADS = List.of(
+            new Payload.SchemaChanged("DESCRIBE  1\ndropped\tnotes"),
+            new Payload.SchemaChanged("BUILD notes.text "),
             new Payload.Resume("a\nb"),
             new Payload.Held(new Payload.Resume("a"), new ManagedState.Parked("b")),
             new Payload.Held(new Payload.Tick(), new ManagedState.SetAside("no\u009bfold")),
@@ -37,6 +39,8 @@ final class EntryLinesTest {
 
         assertThat(text.toString().lines().map(line -> line.replaceFirst(".*?Z  ", "")))
                 .containsExactly(
+                        "schema  describe  1; dropped notes",
+                        "schema  build  notes.text",
                         "resume  key \"a\\u000ab\"",
                         "parked  resume  key \"a\"  waits for \"b\"",
                         "set-aside  tick  no\\u009bfold",
@@ -44,6 +48,8 @@ final class EntryLinesTest {
                         "intervention  session 7 serial 3  retry-timers");
         assertThat(json.toString().replace('"', '\'').lines().map(line -> line.replaceFirst(".*?Z',", "")))
                 .containsExactly(
+                        "'type':'schema','step':'describe','target':'','detail':'1\\ndropped\\tnotes'}",
+                        "'type':'schema','step':'build','target':'notes.text','detail':''}",
                         "'type':'resume','key':'a\\nb'}",
                         "'type':'parked','waitsFor':'b','original':{'type':'resume','key':'a'}}",
                         "'type':'set-aside','why':'no\\u009bfold','original':{'type':'tick'}}",
