@@ -428,14 +428,17 @@ public class GroupCodec implements Codec {
         return typeParts.declared();
     }
 
+    @Override
     public String storedName(Class<?> type) {
         return cbor.aliases().stored(type);
     }
 
+    @Override
     public Map<String, String> typeShapes() {
         return typeShapes.shapes();
     }
 
+    @Override
     public Map<String, Integer> migrationVersions() {
         return typeShapes.versions();
     }

@@ -60,7 +60,9 @@ public final class EntityDocuments {
     }
 
     /** The document has only the list {@code kinds} if the query names none of them. */
-    public byte[] answer(EntityQuery query) {
+    public byte[] answer(EntityQuery asked) {
+        EntityQuery query = new EntityQuery(
+                kinds.storedName("/" + asked.kind()).substring(1), asked.key(), asked.after(), asked.limit());
         kinds.all().stream().map(Kind::name).forEach(document.putArray("kinds")::add);
         if (kinds.all().stream().anyMatch(kind -> kind.name().equals(query.kind()))) {
             document.put("index", state.applied().index());

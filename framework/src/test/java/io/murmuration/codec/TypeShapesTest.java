@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Command;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class TypeShapesTest {
 
     record Cash(@JsonProperty("cents") long amount) implements Payment {}
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Card(byte[] token) implements Payment {}
 
     record Shelf(Map<String, List<Term>> terms) {}
@@ -55,7 +57,7 @@ final class TypeShapesTest {
     @Test
     void aReleaseWithAliasesHasTheSameShapesAndListsOnlyItsOwnMigrations() {
         try (Releases releases = new Releases()) {
-            var first = (GroupCodec) Releases.codec(releases.system(""), new Shelf(Map.of()), Lend.class);
+            Codec first = Releases.codec(releases.system(""), new Shelf(Map.of()), Lend.class);
             String aliases = """
                     "~Span" = "~Term"
                     "~Span#BRIEF" = SHORT
@@ -63,7 +65,7 @@ final class TypeShapesTest {
                     "~Borrow" = "~Lend"
                     "~Borrow#member" = reader
                     """;
-            var renamed = (GroupCodec) Releases.codec(
+            Codec renamed = Releases.codec(
                     releases.system(getClass(), aliases, "\"~Rack\" = \"~Second\", \"~Lend\" = \"~Second\""),
                     new Rack(Map.of()),
                     Borrow.class);

@@ -3,14 +3,20 @@ package io.murmuration.machine.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.machine.internal.CellKeys.Space;
+import io.murmuration.machine.spi.EntityRefused;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Finds and builds the cells of entities outside a fold, for operators' tools. Immutable. */
 public final class CellLayout {
+    private static final List<Space> OUTLINED =
+            List.of(Space.CATALOG, Space.PENDING, Space.SCHEMA, Space.PROBLEM, Space.STALE);
+
     private final Kinds kinds;
 
     /** The layout of a machine's kinds. */
@@ -62,6 +68,37 @@ public final class CellLayout {
             }
         }
         return false;
+    }
+
+    /**
+     * Names the range of a key if the checks of a schema read that range's first cell, and is otherwise null. The
+     * number of such ranges depends only on that of tables, kinds and indices.
+     */
+    public static @Nullable String outlinedRange(byte[] key) {
+        if (CellKeys.holdsValue(key)) {
+            return StoredRelations.nameOf(key);
+        }
+        for (Space space : OUTLINED) {
+            if (space.includes(key)) {
+                return space + " " + CellKeys.parts(key).stream().findFirst().orElse("");
+            }
+        }
+        return null;
+    }
+
+    /** Passes on the id of each index of a machine version that cannot take a row or entity, with the reason. */
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    public void tryIndices(byte[] key, Object value, int version, BiConsumer<String, String> refusals) {
+        for (IndexSpec<?, ?> index :
+                kinds.relation(StoredRelations.nameOf(key)).indices().values()) {
+            try {
+                if (index.existsIn(version)) {
+                    var unused = index.sortKey(key, value);
+                }
+            } catch (EntityRefused refused) {
+                refusals.accept(index.id, String.valueOf(refused.getMessage()));
+            }
+        }
     }
 
     /** Begins the cells of a new group at a machine version. */

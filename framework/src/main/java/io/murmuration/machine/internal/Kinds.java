@@ -192,6 +192,11 @@ public final class Kinds implements Function<Object, String> {
         return table(storedNames.getOrDefault(name, name)).name();
     }
 
+    /** The stored name of a relation, given its current one. Any other name stays as it is. */
+    public String storedName(String relation) {
+        return storedNames.getOrDefault(relation, relation);
+    }
+
     /** The stored names of the relations that this release asks to delete. */
     public Set<String> dropping() {
         return dropping;

@@ -143,7 +143,8 @@ public final class UnreadableValues {
         return error != null;
     }
 
-    private static @Nullable Encoded valueOf(Reply reply) {
+    /** The application's value in a reply, if it has one. */
+    public static @Nullable Encoded valueOf(Reply reply) {
         if (reply instanceof Reply.Replied replied) {
             return replied.isVoid() ? null : replied.value();
         }

@@ -41,8 +41,13 @@ public final class DeclaredSchema {
             return shapes;
         }
         Map<String, String> hashed = new HashMap<>(shapes);
-        hashed.replaceAll((type, shape) -> "#" + Integer.toHexString(shape.hashCode()));
+        hashed.replaceAll((type, shape) -> hashOf(shape));
         return fits(hashed) ? hashed : Map.of();
+    }
+
+    /** What stands for a shape in a description that would be too large. */
+    public static String hashOf(String shape) {
+        return "#" + Integer.toHexString(shape.hashCode());
     }
 
     private static boolean fits(Map<String, String> shapes) {

@@ -1,0 +1,118 @@
+package io.murmuration.data.release;
+
+import static io.murmuration.data.release.Verdict.BREAKING;
+import static io.murmuration.data.release.Verdict.STEP;
+
+import io.murmuration.core.apply.feed.EventRow;
+import io.murmuration.core.apply.feed.FeedLoader;
+import io.murmuration.core.apply.leader.UnreadableValues;
+import io.murmuration.core.apply.rows.RowFormat;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCounters;
+import io.murmuration.core.model.text.Printable;
+import io.murmuration.data.BackupRows;
+import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.StoredRelations;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes every value of a backup file, one at a time.
+ *
+ * @param relations null for a plain state
+ */
+record BackupScan(ReleaseCheck release, @Nullable RelationChanges relations) {
+
+    void run(Path file, Snapshot head) throws IOException {
+        try {
+            var unused = release.codec().decodeState(head.state());
+        } catch (Codec.CodecException unreadable) {
+            unreadable(relations == null ? "states" : "initial entities of snapshots", unreadable.getMessage());
+        }
+        ManagedState managed = head.managed();
+        Stream.of(managed.timers(), managed.effects(), managed.keys())
+                .<Record>flatMap(List::stream)
+                .forEach(this::pending);
+        try (BackupRows rows = new BackupRows(file)) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
+                read(row, managed.rows());
+            }
+        }
+        if (relations != null) {
+            relations.finish();
+        }
+    }
+
+    private void read(Row row, @Nullable RowCounters counters) {
+        byte[] key = row.key();
+        if (relations != null && CellKeys.holdsValue(key)) {
+            String relation = StoredRelations.nameOf(key);
+            if (relations.declares(relation)) {
+                String what = "values of the " + StoredRelations.label(relation);
+                relations.addValue(key, decoded(Row.entityOf(row.value()), what, CellKeys.describe(key)));
+            }
+        } else if (relations != null && CellKeys.isBelowEntity(key)) {
+            relations.addCell(key);
+        } else if (FeedLoader.isEvent(row) && release.machine().options().publishing() == null) {
+            release.feedRemoved();
+        } else if (FeedLoader.isEvent(row)) {
+            EventRow event = EventRow.of(row.value());
+            var unused = decoded(event.value(), "events", event.key());
+        } else if (counters != null) {
+            pending(RowFormat.liveContentOf(row, counters));
+        }
+    }
+
+    private void pending(@Nullable Record content) {
+        if (content instanceof ManagedState.Timer timer && (relations == null || !relations.drops(timer))) {
+            String why = UnreadableValues.whyNot(timer, release.machine(), release.codec());
+            if (why != null && timer.hold() instanceof ManagedState.SetAside) {
+                release.report()
+                        .count(
+                                STEP,
+                                "This release cannot read timers that are set aside. Retry or discard" + " them first.",
+                                example(timer.key(), why));
+            } else if (why != null) {
+                unreadable("timers", example(timer.key(), why));
+            }
+        } else if (content instanceof ManagedState.Effect effect) {
+            String why = UnreadableValues.whyNot(effect, release.machine(), release.codec());
+            if (why != null) {
+                unreadable("pending effects or sent commands", example(effect.key(), why));
+            }
+        } else if (content instanceof ManagedState.Key key) {
+            Encoded reply = UnreadableValues.valueOf(key.reply());
+            if (reply != null) {
+                var unused = decoded(reply, "replies of idempotency keys", key.key());
+            }
+        }
+    }
+
+    private @Nullable Object decoded(Encoded value, String what, String key) {
+        try {
+            return release.codec().decode(value);
+        } catch (Codec.CodecException unreadable) {
+            unreadable(what, example(key, unreadable.getMessage()));
+            return null;
+        }
+    }
+
+    private static String example(String key, @Nullable String why) {
+        return "Key " + Printable.quoted(key) + ": " + why;
+    }
+
+    private void unreadable(String what, @Nullable String example) {
+        release.report()
+                .count(
+                        BREAKING,
+                        "This release cannot read " + what + ". Keep their types, or add an alias or" + " a migration.",
+                        String.valueOf(example));
+    }
+}

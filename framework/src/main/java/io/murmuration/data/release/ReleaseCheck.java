@@ -1,0 +1,116 @@
+package io.murmuration.data.release;
+
+import static io.murmuration.data.release.Verdict.BREAKING;
+import static io.murmuration.data.release.Verdict.SAFE;
+import static io.murmuration.data.release.Verdict.STEP;
+
+import io.murmuration.actor.format.BackupFormat;
+import io.murmuration.core.apply.schema.DeclaredSchema;
+import io.murmuration.core.model.Codec;
+import io.murmuration.data.BackupOutline;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.StoredSchema;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Compares a release with backup files. It holds one plain state, or one value of each table and kind, at a time. */
+public record ReleaseCheck(StateMachine<?> machine, Codec codec, ReleaseReport report) {
+
+    /**
+     * Adds the differences from the backup of one group or shard to the report.
+     *
+     * @param name the name that the release gives the group, or null if that is not to be compared
+     * @throws IOException if the file is not an intact backup
+     */
+    public void compare(Path file, @Nullable String name) throws IOException {
+        String group = BackupFormat.read(file, OutputStream.nullOutputStream()).group();
+        if (name != null && !name.equals(group)) {
+            report.add(
+                    BREAKING,
+                    "The backup is of the group " + group + ", but this release defines " + name
+                            + ", which would start empty. Keep the name.");
+        }
+        BackupOutline backup = BackupOutline.read(file, codec);
+        boolean entities = machine.options().entities();
+        if (entities ? backup.isPlain() : backup.hasEntities()) {
+            report.add(
+                    BREAKING,
+                    "A group cannot change between one state and entities. Give the new machine" + " another name.");
+            return;
+        }
+        compareVersion(backup.head().managed().version());
+        RelationChanges relations = entities ? new RelationChanges(this, backup.cells()) : null;
+        if (relations != null) {
+            relations.compare();
+        }
+        StoredSchema stored = StoredSchema.read(backup.cells());
+        if (stored == null) {
+            report.skipped("The backup has no stored schema, which only entities have from feature level 7. A changed"
+                    + " type or migration therefore shows only if a value in the backup cannot be read.");
+        } else {
+            new TypeChanges(stored, codec).addTo(report);
+            compareFeed(stored.feed(), DeclaredSchema.of(machine, codec, 0).feed());
+        }
+        new BackupScan(this, relations).run(file, backup.head());
+    }
+
+    private void compareVersion(int active) {
+        int declared = machine.options().version();
+        if (declared < active) {
+            report.add(
+                    BREAKING,
+                    "The data has machine version " + active + ", but this release implements only " + declared
+                            + ". To undo a change, declare a higher version with the old behavior.");
+        } else if (declared > active) {
+            report.add(
+                    SAFE,
+                    "The machine version rises from " + active + " to " + declared
+                            + ". Once all members run this release, it cannot be rolled back.");
+        }
+    }
+
+    private void compareFeed(String stored, String declared) {
+        if (stored.equals(declared)) {
+            return;
+        }
+        if (stored.isEmpty()) {
+            report.add(SAFE, "The feed is new.");
+        } else if (declared.isEmpty()) {
+            feedRemoved();
+        } else {
+            Feed before = Feed.parse(stored);
+            Feed after = Feed.parse(declared);
+            String change = "The feed changes from " + before + " to " + after + ".";
+            if (!before.type().equals(after.type())) {
+                report.add(STEP, change + " Deploy the new type to its consumers first.");
+            } else if (after.time().compareTo(before.time()) < 0 || after.bytes() < before.bytes()) {
+                report.add(STEP, change + " Let its consumers catch up first.");
+            } else {
+                report.add(SAFE, change);
+            }
+        }
+    }
+
+    void feedRemoved() {
+        report.add(
+                STEP,
+                "The feed is removed. Stop its consumers and projections first, and take a snapshot on every"
+                        + " member after the last event.");
+    }
+
+    private record Feed(String type, Duration time, long bytes) {
+        static Feed parse(String text) {
+            String[] words = text.split(" ", -1);
+            return new Feed(words[0], Duration.ofMillis(Long.parseLong(words[1])), Long.parseLong(words[2]));
+        }
+
+        @Override
+        public String toString() {
+            return String.format(Locale.ROOT, "%s (kept for %s, up to %,d bytes)", type, time, bytes);
+        }
+    }
+}

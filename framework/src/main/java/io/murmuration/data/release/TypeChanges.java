@@ -1,0 +1,167 @@
+package io.murmuration.data.release;
+
+import static io.murmuration.data.release.Verdict.BREAKING;
+import static io.murmuration.data.release.Verdict.SAFE;
+import static io.murmuration.data.release.Verdict.STEP;
+
+import io.murmuration.core.apply.schema.DeclaredSchema;
+import io.murmuration.core.model.Codec;
+import io.murmuration.machine.internal.StoredSchema;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the types and migrations of a release with a stored description. This finds what decoding a backup cannot:
+ * the commands in the log, and the values that the running release has yet to write.
+ */
+public record TypeChanges(StoredSchema stored, Codec codec) {
+
+    private static final List<String> WHOLE_NUMBERS =
+            List.of("byte", "short", "int", "long", "BigInteger", "BigDecimal");
+
+    private static final String UNUSED = " If it was renamed, add an alias. Otherwise stop using it first, and then"
+            + " take a snapshot on every member, so that no log holds it.";
+
+    /** A word such as "record", and the type of each field. Constants and members have an empty type. */
+    private record Shape(String word, Map<String, String> parts) {
+        static Shape parse(String text) {
+            String[] words = text.split(" ", -1);
+            Map<String, String> parts = new TreeMap<>();
+            for (int at = 1; at < words.length; at++) {
+                String[] part = words[at].split(":", 2);
+                parts.put(part[0], part.length == 1 ? "" : part[1]);
+            }
+            return new Shape(words[0], parts);
+        }
+    }
+
+    /** Names the migrations that the data was written with and this release lacks, each with its remedy. */
+    public List<String> missingMigrations() {
+        return stored.migrations().keySet().stream()
+                .filter(this::lacksMigration)
+                .map(type -> "The data has version " + versionBefore(type) + " of " + type + ", but this release's"
+                        + " migrations end at version " + versionAfter(type) + ". Put the nodes' migration into an"
+                        + " application.conf on the class path.")
+                .toList();
+    }
+
+    private boolean lacksMigration(String type) {
+        return versionAfter(type) < versionBefore(type)
+                && codec.typeShapes().containsKey(type)
+                && !codec.types().contains(type + "@" + versionBefore(type));
+    }
+
+    private int versionBefore(String type) {
+        return stored.migrations().getOrDefault(type, 1);
+    }
+
+    private int versionAfter(String type) {
+        return codec.migrationVersions().getOrDefault(type, 1);
+    }
+
+    void addTo(ReleaseReport report) {
+        Set<String> migrated = compareMigrations(report);
+        if (stored.shapes().isEmpty()) {
+            report.skipped("The stored schema lists no types, because there are too many. Only values were checked.");
+            return;
+        }
+        codec.typeShapes().keySet().stream()
+                .filter(type -> !stored.shapes().containsKey(type))
+                .forEach(type -> report.add(SAFE, "The type " + type + " is new."));
+        stored.shapes().forEach((type, before) -> {
+            String after = codec.typeShapes().get(type);
+            if (after != null && (before.equals(after) || before.equals(DeclaredSchema.hashOf(after)))) {
+                return;
+            }
+            String change = "The type " + type
+                    + (after == null ? " is removed." : " changes from \"" + before + "\" to \"" + after + "\".");
+            if (migrated.contains(type)) {
+                report.add(STEP, change + " Test that the migration converts it wherever it occurs.");
+            } else if (after == null) {
+                report.add(STEP, change + UNUSED);
+            } else if (Shape.parse(before).word().equals(Shape.parse(after).word())) {
+                compareParts(type, Shape.parse(before), Shape.parse(after), report);
+            } else {
+                report.add(STEP, change + " Test that each release reads what the other writes.");
+            }
+        });
+    }
+
+    /** Returns the types that a changed migration may convert. */
+    private Set<String> compareMigrations(ReleaseReport report) {
+        missingMigrations().forEach(why -> report.add(BREAKING, why));
+        Set<String> types = new TreeSet<>(stored.migrations().keySet());
+        types.addAll(codec.migrationVersions().keySet());
+        Set<String> migrated = new HashSet<>();
+        for (String type : types) {
+            String change = "The migration of " + type + " goes from version " + versionBefore(type) + " to "
+                    + versionAfter(type);
+            if (versionAfter(type) > versionBefore(type)) {
+                report.add(
+                        STEP,
+                        change + ". To keep a rollback possible, first deploy a release whose"
+                                + " supportedForwardVersion is " + versionAfter(type) + ".");
+                addWithContents(type, migrated);
+            } else if (versionAfter(type) < versionBefore(type)
+                    && codec.typeShapes().containsKey(type)
+                    && !lacksMigration(type)) {
+                report.add(SAFE, change + ", and still reads the higher one.");
+                addWithContents(type, migrated);
+            }
+        }
+        return migrated;
+    }
+
+    /** Shapes refer to other types by their simple names. */
+    private void addWithContents(String type, Set<String> found) {
+        if (found.add(type)) {
+            List<String> words = List.of(stored.shapes().getOrDefault(type, "").split("[ :<>,\\[\\]]", -1));
+            stored.shapes().keySet().stream()
+                    .filter(other -> words.contains(other.replaceFirst(".*[.$]", "")))
+                    .forEach(other -> addWithContents(other, found));
+        }
+    }
+
+    private static void compareParts(String type, Shape before, Shape after, ReleaseReport report) {
+        Set<String> names = new TreeSet<>(before.parts().keySet());
+        names.addAll(after.parts().keySet());
+        for (String name : names) {
+            String old = before.parts().get(name);
+            String now = after.parts().get(name);
+            if (Objects.equals(old, now)) {
+                continue;
+            }
+            String change = "In " + type + ", " + name
+                    + (old == null
+                            ? " is new."
+                            : now == null ? " is removed." : " changes from " + old + " to " + now + ".");
+            if (after.word().equals("class")) {
+                report.add(STEP, change + " Test that each release reads what the other writes.");
+            } else if (old == null && mayBeAbsent(now)) {
+                report.add(SAFE, change + " Use it only once all nodes and clients have it.");
+            } else if (now == null && mayBeAbsent(old)) {
+                report.add(STEP, change + UNUSED);
+            } else if (old == null) {
+                report.add(
+                        BREAKING,
+                        change + " Older values lack it, so make it an Optional, or add an alias or a migration.");
+            } else if (now == null) {
+                report.add(BREAKING, change + " Older values have it, so add an alias or a migration.");
+            } else if (WHOLE_NUMBERS.contains(old) && WHOLE_NUMBERS.indexOf(old) < WHOLE_NUMBERS.indexOf(now)) {
+                report.add(SAFE, change);
+            } else {
+                report.add(STEP, change + " Add a migration, or test that each release reads what the other writes.");
+            }
+        }
+    }
+
+    private static boolean mayBeAbsent(@Nullable String type) {
+        return type != null && type.matches("|Optional(<.*|Int|Long|Double)");
+    }
+}
