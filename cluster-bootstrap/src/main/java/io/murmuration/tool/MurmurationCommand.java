@@ -24,6 +24,7 @@ import io.murmuration.tool.backup.BackupCommand;
 import io.murmuration.tool.backup.CheckBackupCommand;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.Output;
+import io.murmuration.tool.data.CheckReleaseCommand;
 import io.murmuration.tool.data.ExportCommand;
 import io.murmuration.tool.data.ImportCommand;
 import io.murmuration.tool.journal.JournalCommand;
@@ -77,6 +78,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             DeleteGroupCommand.class,
             BackupCommand.class,
             CheckBackupCommand.class,
+            CheckReleaseCommand.class,
             RestoreCommand.class,
             EntityCommand.class,
             ExportCommand.class,
@@ -92,7 +94,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "2:usage error, or unusable input",
             "3:the node is unreachable",
             "4:the node refused the credentials",
-            "5:the outcome of the request is unknown"
+            "5:the outcome of the request is unknown",
+            "6:the checked release needs a step"
         })
 public final class MurmurationCommand implements Runnable {
     @Spec

@@ -20,5 +20,8 @@ public final class ExitCodes {
     /** The request was sent, and may or may not take effect. */
     public static final int UNKNOWN_OUTCOME = 5;
 
+    /** A release can be deployed, but only with a step that the command has named. */
+    public static final int STEP_NEEDED = 6;
+
     private ExitCodes() {}
 }

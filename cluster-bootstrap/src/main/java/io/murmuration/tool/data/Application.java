@@ -6,16 +6,23 @@ import io.murmuration.Group;
 import io.murmuration.Murmuration;
 import io.murmuration.codec.SerializationSettings;
 import io.murmuration.codec.ValueJson;
+import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.SchemaCheck;
+import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.sharding.shard.ShardGroups;
 import io.murmuration.tool.cli.CommandException;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -33,10 +40,12 @@ final class Application implements AutoCloseable {
     final StateMachine<?> machine;
     final Codec codec;
     final ValueJson json;
+    final ClassLoader loader;
     private final Object definition;
     private final ActorSystem<Void> system;
 
-    private Application(Object definition, ActorSystem<Void> system) {
+    Application(Object definition, ClassLoader loader, ActorSystem<Void> system) {
+        this.loader = loader;
         this.definition = definition;
         this.system = system;
         this.machine = definition instanceof ShardedGroup<?> service
@@ -50,6 +59,7 @@ final class Application implements AutoCloseable {
         Config config = ConfigFactory.parseString(QUIET).withFallback(SerializationSettings.of(loader));
         return new Application(
                 definition,
+                loader,
                 ActorSystem.create(
                         Behaviors.empty(),
                         "murmuration-tool",
@@ -94,6 +104,36 @@ final class Application implements AutoCloseable {
                             + " ShardedGroup in --definition.");
         }
         return ShardedGroup.of(layout.name(), (StateMachine<Entities<Object>>) machine, settings);
+    }
+
+    /** The groups that hold the data of a layout. */
+    List<Group<?>> groups(Layout layout) {
+        if (!layout.isSharded()) {
+            return List.of(Group.of(layout.name(), machine));
+        }
+        IntFunction<StateMachine<?>> machines = ShardGroups.machinesOf(service(layout));
+        List<String> names = BackupManifest.groupNames(layout.name(), layout.shards());
+        return IntStream.range(0, layout.shards())
+                .<Group<?>>mapToObj(shard -> Group.of(names.get(shard), machines.apply(shard)))
+                .toList();
+    }
+
+    /** Refuses the data of a table or kind, given its stored name, that this release has no place for. */
+    void requireDeclared(String relation) {
+        if (!kinds().declares(relation)) {
+            throw CommandException.unusable(SchemaCheck.undeclared(relation));
+        }
+    }
+
+    /** Describes this release of a machine of entities at a machine version. */
+    StoredSchema schema(int version) {
+        return DeclaredSchema.of(machine, codec, version);
+    }
+
+    /** Whether the application's configuration lets a group have a feature level. */
+    boolean allows(int featureLevel) {
+        String highest = system.settings().config().getString("murmuration.feature-level-max");
+        return !highest.matches("[0-9]{1,9}") || Integer.parseInt(highest) >= featureLevel;
     }
 
     boolean hasEntities() {

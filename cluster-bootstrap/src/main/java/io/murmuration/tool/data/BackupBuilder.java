@@ -18,6 +18,7 @@ import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Response;
+import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
@@ -34,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -80,6 +82,8 @@ final class BackupBuilder implements Item.Sink, Closeable {
     private final FeedEnd feedEnd = new FeedEnd();
     private final List<NewShard> shards = new ArrayList<>();
     private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<String> dropped = new HashSet<>();
+    private @Nullable StoredSchema source;
     private Instant taken = Instant.EPOCH;
     private boolean reshards;
 
@@ -100,6 +104,10 @@ final class BackupBuilder implements Item.Sink, Closeable {
     @Override
     public void begin(Item.Cut cut) {
         taken = cut.taken();
+        source = cut.schema();
+        if (source != null) {
+            dropped.addAll(source.dropped());
+        }
         reshards = cut.layout().groups() != layout.groups();
         if (reshards && !application.hasEntities()) {
             throw CommandException.unusable(
@@ -159,6 +167,10 @@ final class BackupBuilder implements Item.Sink, Closeable {
 
     @Override
     public void accept(int from, Item item, long origin) {
+        if (item instanceof Item.Dropped gone) {
+            dropped.add(gone.relation());
+            return;
+        }
         if (feedEnd.takes(from, item, reshards)) {
             return;
         }
@@ -299,10 +311,8 @@ final class BackupBuilder implements Item.Sink, Closeable {
         byte[] key = cell.table().isEmpty()
                 ? Item.Owner.cellOf(owner)
                 : CellLayout.row(cell.table(), owner.key(), cell.row());
-        if (shard.cells == null) {
-            shard.cells = new CellLayout(application.kinds()).newBuilder(shard.start.version(), shard::add);
-        }
-        shard.cells.index(owner.kind(), cell.table(), key, cell.value());
+        application.requireDeclared("/" + owner.kind());
+        Objects.requireNonNull(shard.cells).index(owner.kind(), cell.table(), key, cell.value());
         shard.add(key, Row.valueOf(cell.stored()));
         if (!cell.table().isEmpty() && !owner.equals(lastRequired)) {
             lastRequired = owner;
@@ -333,7 +343,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         pending.moveInto(shards);
         shards.forEach(this::finish);
         rows.sort();
-        // Nodes whose classes build other indices then print other layouts, and do not start a shard together.
+        // Nodes with other indices or descriptions then print other layouts, and do not start a shard together.
         UUID id = idOf(
                 Long.toString(shards.stream().mapToLong(shard -> shard.keysHash).sum()));
         List<BackupInfo> written = new ArrayList<>();
@@ -360,7 +370,12 @@ final class BackupBuilder implements Item.Sink, Closeable {
 
     private void finish(NewShard shard) {
         shard.counters = shard.managed.finish();
-        if (shard.cells != null) {
+        if (shard.cells != null && source != null && shard.start.featureLevel() >= Item.Shard.LEVEL_DESCRIBED) {
+            StoredSchema schema =
+                    source.with(application.schema(shard.start.version()).relations(), dropped);
+            shard.cells.finish(schema);
+            shard.keysHash += schema.text().hashCode();
+        } else if (shard.cells != null) {
             shard.cells.finish();
         }
         MachineOptions options = application.machine.options();
@@ -394,7 +409,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         UUID id = idOf(group);
         PlacementMap map = PlacementMap.ofExisting(
                 new ServiceIdentity(layout.shards(), layout.replicationFactor(), ShardedGroup.KEY_HASH_VERSION), id);
-        Item.Shard start = Item.Shard.empty(0);
+        Item.Shard start = Item.Shard.empty(0, Item.Shard.LEVEL_MIN);
         Blocks head = NewShard.head(
                 id,
                 start,

@@ -15,11 +15,16 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
+import io.murmuration.data.BackupOutline;
 import io.murmuration.data.BackupRows;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.CellLayout;
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.sharding.backup.BackupManifest;
 import io.murmuration.sharding.shard.Mail;
@@ -41,13 +46,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a backup into items. Indices, sessions and the rows of deleted entities are left out. Not thread-safe. */
+/**
+ * Turns a backup into items. Indices, sessions, the rows of deleted entities, and dropped tables and kinds are left
+ * out. Not thread-safe.
+ */
 final class BackupReader {
     private final Layout layout;
     private final Instant taken;
     private final List<BackupSource> shards;
     private final Application application;
     private final Codec codec;
+    private final @Nullable SourceSchema schema;
     private final Mail mail = new Mail();
 
     /** Checks a backup's file or directory. */
@@ -67,6 +76,7 @@ final class BackupReader {
             taken = shards.get(0).info().taken();
         }
         this.application = application;
+        this.schema = application.hasEntities() ? new SourceSchema(application) : null;
         this.codec = application.codecOf(layout);
     }
 
@@ -87,7 +97,7 @@ final class BackupReader {
             for (BackupSource shard : shards) {
                 heads.add(note(shard));
             }
-            sink.begin(new Item.Cut(layout, taken, heads));
+            sink.begin(new Item.Cut(layout, taken, heads, schema == null ? null : schema.carried()));
             for (int shard = 0; shard < shards.size(); shard++) {
                 read(shard, sink);
             }
@@ -98,6 +108,13 @@ final class BackupReader {
     }
 
     private Item.Shard note(BackupSource shard) throws IOException {
+        if (schema != null && shard.head().members().featureLevel() >= Item.Shard.LEVEL_DESCRIBED) {
+            Cells outline = BackupOutline.read(shard.file(), codec).cells();
+            StoredSchema stored = StoredSchema.read(outline);
+            if (stored != null) {
+                schema.add(stored, outline);
+            }
+        }
         try (BackupRows rows = new BackupRows(shard.file())) {
             Snapshot head = rows.head();
             if (layout.isSharded()) {
@@ -140,13 +157,23 @@ final class BackupReader {
             }
             Incarnations.Reader requests = new Incarnations.Reader();
             for (Row row = rows.next(); row != null; row = rows.next()) {
-                pass(shard, garbage.includes(row.key()) ? null : itemOf(row, head, requests), sink);
+                if (!garbage.includes(row.key())
+                        && !(CellKeys.holdsValue(row.key()) && omits(StoredRelations.nameOf(row.key()), sink))) {
+                    pass(shard, itemOf(row, head, requests), sink);
+                }
             }
         }
     }
 
-    private static void pass(int shard, @Nullable Item item, Item.Sink sink) throws IOException {
-        if (item != null) {
+    private boolean omits(String relation, Item.Sink sink) throws IOException {
+        return schema != null && (schema.wasDropped(relation) || schema.drops(relation, sink));
+    }
+
+    /** As on a node, a dropped kind takes its timers and awaited answers with it, but not its effects and keys. */
+    private void pass(int shard, @Nullable Item item, Item.Sink sink) throws IOException {
+        TimerKey key = schema != null && item instanceof Item.Timer timer ? TimerKey.of(timer.key()) : null;
+        String kind = item instanceof Item.Awaited awaited ? awaited.owner().kind() : key == null ? "" : key.kind();
+        if (item != null && !omits("/" + kind, sink)) {
             sink.accept(shard, item, 0);
         }
     }
@@ -205,6 +232,7 @@ final class BackupReader {
                     application.codec.decode(stored),
                     stored);
         } catch (RuntimeException unreadable) {
+            application.requireDeclared(StoredRelations.nameOf(row.key()));
             throw new Codec.CodecException(
                     "Entity " + CellKeys.describe(row.key()) + ": " + unreadable.getMessage(), unreadable);
         }

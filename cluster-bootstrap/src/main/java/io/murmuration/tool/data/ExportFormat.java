@@ -28,7 +28,9 @@ final class ExportFormat {
             Item.Event.class,
             "event",
             Item.Projection.class,
-            "projection");
+            "projection",
+            Item.Dropped.class,
+            "dropped");
 
     private ExportFormat() {}
 

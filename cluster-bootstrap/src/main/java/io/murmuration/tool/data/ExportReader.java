@@ -3,6 +3,7 @@ package io.murmuration.tool.data;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.codec.ValueJson;
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -15,6 +16,8 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.sharding.ShardedGroup;
@@ -32,6 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Turns an export into items. Not thread-safe. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
@@ -39,6 +43,7 @@ final class ExportReader {
     private final Application application;
     private final Path file;
     private final JsonLines lines;
+    private final @Nullable SourceSchema schema;
     private final Item.Cut cut;
 
     /** The classes that have been found to fit a kind or table. */
@@ -57,6 +62,7 @@ final class ExportReader {
         this.application = application;
         this.file = in.file;
         this.lines = new JsonLines(in);
+        this.schema = application.hasEntities() ? new SourceSchema(application) : null;
         in.allowLongRecords();
         try {
             this.cut = readCut();
@@ -81,6 +87,9 @@ final class ExportReader {
         Layout layout =
                 new Layout(source.text("name"), (int) source.number("meta.shards", 0, ShardedGroup.SHARDS_MAX), (int)
                         source.number("meta.replicationFactor", 1, ShardedGroup.REPLICAS_MAX));
+        if (schema != null && source.has("meta.schema")) {
+            schema.add(source.parsed("meta.schema", StoredSchema::parse), RowTable.empty(application.codec));
+        }
         List<Item.Shard> shards = new ArrayList<>();
         while (shards.size() < layout.groups()) {
             ExportLine shard = next("shard");
@@ -97,7 +106,7 @@ final class ExportReader {
                             ? (int) shard.number("meta.featureLevel", Item.Shard.LEVEL_MIN, FeatureLevel.LATEST)
                             : Item.Shard.LEVEL_MIN));
         }
-        return new Item.Cut(layout, taken, shards);
+        return new Item.Cut(layout, taken, shards, schema == null ? null : schema.carried());
     }
 
     private ExportLine next(String record) throws IOException {
@@ -121,6 +130,9 @@ final class ExportReader {
         sink.begin(cut);
         try {
             for (ExportLine line = next(); !line.text("record").equals("end"); line = next()) {
+                if (isDropped(line, sink)) {
+                    continue;
+                }
                 Item item = itemOf(line);
                 sink.accept(
                         item instanceof Item.Cell
@@ -137,10 +149,17 @@ final class ExportReader {
         }
     }
 
+    private boolean isDropped(ExportLine line, Item.Sink sink) throws IOException {
+        return schema != null
+                && List.of("entity", "row", "timer", "awaited").contains(line.text("record"))
+                && (schema.drops(line.at("table").asText(), sink)
+                        || schema.drops("/" + line.at("kind").asText(), sink));
+    }
+
     private Item itemOf(ExportLine line) {
         return switch (line.text("record")) {
             case "entity" -> cellOf(line, "", "");
-            case "row" -> cellOf(line, line.key("table"), line.key("name"));
+            case "row" -> cellOf(line, storedName(line.key("table")), line.key("name"));
             case "state" ->
                 new Item.State(valueOf(
                         line,
@@ -156,7 +175,7 @@ final class ExportReader {
             case "timer" -> timerOf(line);
             case "effect" ->
                 new Item.Effect(
-                        line.has("key") ? ownerOf(line) : null,
+                        originOf(line),
                         line.text("name"),
                         line.parsed("meta.id", UUID::fromString),
                         line.count("meta.index"),
@@ -165,7 +184,7 @@ final class ExportReader {
                         encodedOf(line));
             case "idempotency" ->
                 new Item.Key(
-                        line.has("key") ? ownerOf(line) : null,
+                        originOf(line),
                         line.key("name"),
                         line.parsed("meta.fingerprint", Long::parseLong),
                         line.parsed("meta.contents", Long::parseLong),
@@ -181,6 +200,7 @@ final class ExportReader {
                         line.signed("meta.count"),
                         line.at("meta.loadsState").asBoolean(),
                         line.at("meta.retired").asBoolean());
+            case "dropped" -> droppedOf(line.key("name"));
             case "feed" -> new Item.FeedStart(offsetOf(line));
             case "event" ->
                 new Item.Event(
@@ -201,8 +221,35 @@ final class ExportReader {
         return offset;
     }
 
+    private Item droppedOf(String relation) {
+        if (application.kinds().declares(relation)) {
+            throw new BadField(
+                    "name",
+                    "The " + StoredRelations.label(relation) + " was dropped from this export, but this"
+                            + " release declares it. Export with this release, or remove the line to start it empty.");
+        }
+        return new Item.Dropped(relation);
+    }
+
+    private String storedName(String relation) {
+        return schema == null ? relation : schema.require(relation);
+    }
+
     private Item.Owner ownerOf(ExportLine line) {
-        return new Item.Owner(application.kinds().named(line.text("kind")).name(), line.key("key"));
+        return new Item.Owner(
+                application
+                        .kinds()
+                        .named(storedName("/" + line.text("kind")).substring(1))
+                        .name(),
+                line.key("key"));
+    }
+
+    /** The entity of an effect or idempotency key, which may outlive its kind. */
+    private Item.@Nullable Owner originOf(ExportLine line) {
+        return line.has("key")
+                ? new Item.Owner(
+                        application.kinds().storedName("/" + line.text("kind")).substring(1), line.key("key"))
+                : null;
     }
 
     private Item cellOf(ExportLine line, String table, String row) {

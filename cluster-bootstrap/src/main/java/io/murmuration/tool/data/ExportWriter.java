@@ -36,15 +36,17 @@ record ExportWriter(Application application, OutputStream out) implements Item.S
                 .put("value", ExportFormat.VERSION)
                 .put("meta", ""));
         Layout layout = cut.layout();
+        ObjectNode source = Output.object()
+                .put("shards", layout.shards())
+                .put("replicationFactor", layout.replicationFactor())
+                .put("taken", cut.taken().toString());
+        if (cut.schema() != null) {
+            source.put("schema", cut.schema().text());
+        }
         write(line("source")
                 .put("name", layout.name())
                 .put("value", layout.describe())
-                .set(
-                        "meta",
-                        Output.object()
-                                .put("shards", layout.shards())
-                                .put("replicationFactor", layout.replicationFactor())
-                                .put("taken", cut.taken().toString())));
+                .set("meta", source));
         for (int number = 0; number < cut.shards().size(); number++) {
             Item.Shard shard = cut.shards().get(number);
             ObjectNode meta = Output.object()
@@ -139,6 +141,9 @@ record ExportWriter(Application application, OutputStream out) implements Item.S
             meta.put("count", projection.count())
                     .put("loadsState", projection.loadsState())
                     .put("retired", projection.retired());
+            return null;
+        } else if (item instanceof Item.Dropped dropped) {
+            line.put("name", dropped.relation());
             return null;
         } else if (item instanceof Item.Event event) {
             line.put("key", event.key()).put("name", event.offset().toString());

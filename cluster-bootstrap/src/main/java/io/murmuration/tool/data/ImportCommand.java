@@ -3,6 +3,7 @@ package io.murmuration.tool.data;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.Kind;
+import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -155,10 +156,13 @@ public final class ImportCommand implements Callable<Integer> {
     private void readPlain(Application application, Layout layout, InputText first, Item.Sink sink) throws IOException {
         MachineOptions options = application.machine.options();
         List<Kind> kinds = application.kinds().all();
-        Item.Shard start = Item.Shard.empty(options.version());
-        sink.begin(new Item.Cut(layout, Instant.now(), Collections.nCopies(layout.groups(), start)));
+        int level = application.allows(Item.Shard.LEVEL_DESCRIBED) ? Item.Shard.LEVEL_DESCRIBED : Item.Shard.LEVEL_MIN;
+        Item.Shard start = Item.Shard.empty(options.version(), level);
+        // Unlike an export's values, these have no version, so a node must have the same migrations as this tool.
+        StoredSchema schema = application.schema(options.version()).asImported();
+        sink.begin(new Item.Cut(layout, Instant.now(), Collections.nCopies(layout.groups(), start), schema));
         for (int input = 0; input < inputs.size(); input++) {
-            String wanted = kindOf(input);
+            String wanted = application.kinds().storedName("/" + kindOf(input)).substring(1);
             Kind kind = kinds.stream()
                     .filter(each -> each.name().equals(wanted))
                     .findFirst()

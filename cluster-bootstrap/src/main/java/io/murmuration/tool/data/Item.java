@@ -8,6 +8,8 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Incarnations;
+import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.StoredSchema;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -28,8 +30,12 @@ sealed interface Item {
         void accept(int shard, Item item, long origin) throws IOException;
     }
 
-    /** Where and when the data was taken. */
-    record Cut(Layout layout, Instant taken, List<Shard> shards) {}
+    /** Where and when the data was taken, and its description if it has one. */
+    record Cut(
+            Layout layout,
+            Instant taken,
+            List<Shard> shards,
+            @Nullable StoredSchema schema) {}
 
     /**
      * What a shard's log continues from. It keeps its feature level, or older rules would apply until the next
@@ -45,8 +51,11 @@ sealed interface Item {
         /** The lowest level that has rows. */
         static final int LEVEL_MIN = FeatureLevel.CHECKED_REPLAY;
 
-        static Shard empty(int version) {
-            return new Shard(new EntryId(1, 1), 0, 0, version, ManagedState.Retention.INITIAL, LEVEL_MIN);
+        /** The lowest level that has a description. */
+        static final int LEVEL_DESCRIBED = FeatureLevel.KEPT_WORK;
+
+        static Shard empty(int version, int featureLevel) {
+            return new Shard(new EntryId(1, 1), 0, 0, version, ManagedState.Retention.INITIAL, featureLevel);
         }
     }
 
@@ -81,6 +90,13 @@ sealed interface Item {
     record Effect(
             @Nullable Owner owner, String queue, UUID id, long index, long timeMillis, long ageMillis, Encoded value)
             implements Item {}
+
+    /** The data of a table or kind is left out, because the release drops it. */
+    record Dropped(String relation) implements Item {
+        String warning() {
+            return "The " + StoredRelations.label(relation) + " is dropped, so its data was left out.";
+        }
+    }
 
     /** One use of an idempotency key. */
     record Key(

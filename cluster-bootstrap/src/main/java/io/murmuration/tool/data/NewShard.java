@@ -48,7 +48,7 @@ final class NewShard {
     final UUID id;
     final Item.Shard start;
     final RowLoader managed;
-    CellLayout.@Nullable Builder cells;
+    final CellLayout.@Nullable Builder cells;
 
     @Nullable
     FeedLoader feed;
@@ -74,6 +74,9 @@ final class NewShard {
         this.rows = rows;
         this.application = application;
         this.origins = origins;
+        this.cells = application.hasEntities()
+                ? new CellLayout(application.kinds()).newBuilder(start.version(), this::add)
+                : null;
         this.managed = new RowLoader(this::add);
     }
 

@@ -30,6 +30,9 @@ final class Tally implements Item.Sink {
     @Override
     public void accept(int shard, Item item, long origin) throws IOException {
         target.accept(shard, item, origin);
+        if (item instanceof Item.Dropped dropped) {
+            progress.accept("Warning: " + dropped.warning());
+        }
         counts.computeIfAbsent(ExportFormat.recordOf(item), any -> new long[1])[0]++;
         if (System.nanoTime() - printedAt > INTERVAL_NANOS) {
             printedAt = System.nanoTime();

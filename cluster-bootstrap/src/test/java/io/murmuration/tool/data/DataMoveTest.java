@@ -1,6 +1,5 @@
 package io.murmuration.tool.data;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,9 +20,7 @@ import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.tool.cli.CommandException;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -47,7 +44,6 @@ import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,16 +51,11 @@ import org.pcollections.TreePMap;
 
 /** Moves running services, with commands in flight and lost acknowledgements, and lets them continue. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi
-final class DataMoveTest {
+final class DataMoveTest extends DataFiles {
     private static final List<String> PURSES =
             List.of("ann", "a/b%2F", "\u0000\u0001", "😀\"\n", "sha256:", "x".repeat(256), "bob", "eve");
     private static final Application APPLICATION =
             Application.start(Purses.machine(), DataMoveTest.class.getClassLoader());
-
-    @TempDir
-    Path folder;
-
-    private int files;
 
     @AfterAll
     static void stop() {
@@ -457,52 +448,5 @@ final class DataMoveTest {
                             .presence())
                     .isEqualTo(FeedQuery.Presence.TRIMMED);
         }
-    }
-
-    private static Layout layout(int shards) {
-        return new Layout("purses", shards, 3);
-    }
-
-    private Path next() {
-        return folder.resolve("f" + files++);
-    }
-
-    private Path export(Application application, Path backup) throws IOException {
-        Path file = next();
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
-            ExportWriter writer = new ExportWriter(application, out);
-            new BackupReader(backup, application, line -> {}).readInto(writer);
-            writer.end();
-        }
-        return file;
-    }
-
-    /** Its heap is so small that every sort merges many runs. */
-    private BackupBuilder builder(Application application, Layout layout) throws IOException {
-        return new BackupBuilder(
-                application,
-                new BackupBuilder.Plan(layout, "seed" + files, folder, 4_000, line -> "line " + line, line -> {}));
-    }
-
-    private Path importAs(Application application, Path export, Layout layout) throws IOException {
-        Path out = next();
-        try (BackupBuilder builder = builder(application, layout);
-                InputText in = new InputText(export, UTF_8)) {
-            new ExportReader(application, in).readInto(builder);
-            builder.writeTo(out);
-        }
-        return out;
-    }
-
-    private Path move(Application application, Path backup, Layout layout, boolean asJson) throws IOException {
-        if (asJson) {
-            return importAs(application, export(application, backup), layout);
-        }
-        Path out = next();
-        try (BackupBuilder builder = builder(application, layout)) {
-            new BackupReader(backup, application, line -> {}).readInto(builder);
-            builder.writeTo(out);
-        }
-        return out;
     }
 }

@@ -27,6 +27,7 @@ import io.murmuration.core.model.table.TableWriter;
 import io.murmuration.data.BackupRows;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.sharding.backup.BackupManifest;
@@ -38,6 +39,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -68,6 +70,12 @@ final class FoldedService {
                     : application.machine;
             shards.add(start(machine, new UUID(random.nextLong(), 1), level));
             fold(shard, new Payload.NoOp());
+            if (application.hasEntities() && level >= FeatureLevel.KEPT_WORK) {
+                fold(
+                        shard,
+                        new Payload.SchemaChanged(
+                                shards.get(shard).schema().description().text()));
+            }
         }
     }
 
@@ -197,7 +205,7 @@ final class FoldedService {
         return this;
     }
 
-    /** All entities, rows and index entries as they are stored, without the catalogs of each shard. */
+    /** All entities, rows and index entries as they are stored, without each shard's catalogs and description. */
     Map<String, String> cells() {
         Map<String, String> all = new TreeMap<>();
         shards.forEach(state -> state.table()
@@ -206,6 +214,7 @@ final class FoldedService {
                         CellKeys.end(),
                         false,
                         cell -> (CellKeys.isBelowEntity(cell.key()) && cell.key()[2] == 2)
+                                || Arrays.equals(cell.key(), StoredSchema.key())
                                 || all.put(new String(cell.key(), ISO_8859_1), new String(cell.stored(), ISO_8859_1))
                                         == null));
         return all;

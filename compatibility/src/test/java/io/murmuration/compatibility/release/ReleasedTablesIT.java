@@ -91,6 +91,7 @@ final class ReleasedTablesIT {
         TablesWriter.EXPORTED.forEach((name, definition) -> {
             Path released = backups.resolve(name + TablesWriter.EXPORT);
             Path export = directory.resolve(name + TablesWriter.EXPORT);
+            murmuration("check-release", backups.resolve(name), definition);
             murmuration("export", backups.resolve(name), "--out=" + export, definition);
 
             assertThat(export).usingCharset(UTF_8).hasSameTextualContentAs(released, UTF_8);

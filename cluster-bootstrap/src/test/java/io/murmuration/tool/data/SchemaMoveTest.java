@@ -1,0 +1,175 @@
+package io.murmuration.tool.data;
+
+import static io.murmuration.tool.data.Diaries.FIRST;
+import static io.murmuration.tool.data.Diaries.filled;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.core.model.Payload;
+import io.murmuration.data.BackupOutline;
+import io.murmuration.data.EntityDocuments;
+import io.murmuration.data.EntityQuery;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.internal.SchemaChange;
+import io.murmuration.machine.internal.StoredSchema;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** Exports, imports and reshardings carry the description, and refuse a release that would misread the data. */
+@Tag("extended")
+@Tag("cpu")
+final class SchemaMoveTest extends DataFiles {
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyShardGetsTheDescriptionThatItsNodeWouldLog(boolean asJson) throws IOException {
+        FoldedService moved = restored(FIRST, move(FIRST, filled(FIRST, 0, 7).backUp(next()), layout(4), asJson), 4);
+        assertThat(moved.shards).allSatisfy(shard -> {
+            assertThat(shard.schema().isCurrent()).isTrue();
+            assertThat(shard.schema().indices().maintained()).containsOnlyKeys("pages.text");
+        });
+
+        Path older = move(FIRST, filled(FIRST, 0, 6).backUp(next()), layout(0), asJson);
+        assertThat(schemaOf(older)).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void undeclaredDataIsRefusedUntilItHasAnAlias(int level) throws IOException {
+        FoldedService before = filled(FIRST, 0, level);
+        Path backup = before.backUp(next());
+        Path export = export(FIRST, backup);
+        try (Application careless = Diaries.start(Diaries.withoutAlias());
+                Application renamed = Diaries.start(Diaries.renamed())) {
+            assertThatThrownBy(() -> export(careless, backup)).hasMessageContaining(".formerly(\"pages\")");
+            assertThatThrownBy(() -> importAs(careless, export, layout(0)))
+                    .hasMessageContaining(".formerly(\"pages\")");
+
+            Path edited = Files.writeString(
+                    next(),
+                    Files.readString(export)
+                            .replace(":\"pages\"", ":\"leaves\"")
+                            .replace(":\"clocks\"", ":\"watches\""));
+            for (Path file : List.of(export, edited)) {
+                FoldedService after = restored(renamed, importAs(renamed, file, layout(0)), 0);
+                assertThat(after.cells()).isEqualTo(before.cells());
+                assertThat(new EntityDocuments(after.shards.get(0), after.codec, 1 << 20)
+                                .answer(new EntityQuery("watches", "hall", "", 1)))
+                        .asString()
+                        .contains("\"alarms\":1", "again");
+            }
+        }
+    }
+
+    @Test
+    void kindsOfTheSameTypeCannotBeSwapped() throws IOException {
+        Supplier<EntityBuilder<Long>> writes =
+                () -> Entities.startingFrom(0L, Diaries.Write.class, Diaries.Write::diary)
+                        .fold(Diaries.Write.class, (count, write) -> count + 1);
+        Supplier<EntityBuilder<Long>> winds = () -> Entities.startingFrom(0L, Diaries.Wind.class, Diaries.Wind::clock)
+                .fold(Diaries.Wind.class, (count, wind) -> count + 1);
+        try (Application first =
+                        Diaries.start(writes.get().kind("other", winds.get()).build());
+                Application swapped =
+                        Diaries.start(winds.get().kind("other", writes.get()).build())) {
+            Path backup = filled(first, 0, 7).backUp(next());
+            Path export = export(first, backup);
+            assertThatThrownBy(() -> importAs(swapped, export, layout(0)))
+                    .hasMessageContaining("Keep the first kind first");
+            assertThatThrownBy(() -> move(swapped, backup, layout(2), false))
+                    .hasMessageContaining("Keep the first kind first");
+        }
+    }
+
+    @Test
+    void droppedDataIsLeftOutAndItsNamesAreKept() throws IOException {
+        Path backup = filled(FIRST, 0, 7).backUp(next());
+        try (Application dropping = Diaries.start(Diaries.dropping())) {
+            FoldedService erasing = restored(dropping, backup, 0);
+            for (String name : List.of("pages", "/clocks")) {
+                erasing.fold(0, new Payload.SchemaChanged(new SchemaChange(SchemaChange.Step.DROP, name).text()));
+            }
+            for (Path moved : List.of(
+                    importAs(dropping, export(FIRST, backup), layout(0)),
+                    move(dropping, backup, layout(0), true),
+                    move(dropping, backup, layout(0), false),
+                    move(dropping, erasing.backUp(next()), layout(0), true))) {
+                FoldedService after = restored(dropping, moved, 0);
+                assertThat(after.cells()).containsOnlyKeys("ann");
+                assertThat(after.shards.get(0).managed().timers.count()).isZero();
+                assertThat(after.shards.get(0).managed().keys.count()).isOne();
+                assertThat(schemaOf(moved).dropped()).containsExactly("/clocks", "pages");
+                assertThatThrownBy(() -> importAs(FIRST, export(dropping, moved), layout(0)))
+                        .hasMessageContaining("was dropped");
+            }
+            assertThatThrownBy(() -> importAs(FIRST, export(dropping, backup), layout(0)))
+                    .hasMessageContaining("was dropped");
+        }
+    }
+
+    @Test
+    void noValueIsMigratedTwiceIfTheToolLacksTheMigration() throws IOException {
+        try (Application node = Diaries.start(Diaries.first(), next(), Diaries.MIGRATION)) {
+            Path plain = importCsv("");
+            for (Path backup : List.of(plain, move(FIRST, plain, layout(0), true))) {
+                assertThatThrownBy(() -> restored(node, backup, 0)).hasMessageContaining("imported with version 1");
+                assertThatThrownBy(() -> export(node, backup)).hasMessageContaining("imported with version 1");
+            }
+            assertThat(pagesOfAnn(node, importCsv(Diaries.MIGRATION))).isEqualTo(5L);
+
+            Path old = move(FIRST, filled(FIRST, 0, 7).backUp(next()), layout(0), true);
+            assertThat(pagesOfAnn(node, old)).isEqualTo(4L);
+
+            Path current = filled(node, 0, 7).backUp(next());
+            assertThatThrownBy(() -> move(FIRST, current, layout(2), false))
+                    .hasMessageContaining("the nodes' migration");
+            assertThatThrownBy(() -> importAs(FIRST, export(node, current), layout(0)))
+                    .hasMessageContaining("the nodes' migration");
+        }
+    }
+
+    @Test
+    void aPlainImportStaysAtTheConfiguredFeatureLevel() throws IOException {
+        Path backup = importCsv("murmuration.feature-level-max = 6");
+        assertThat(restored(FIRST, backup, 0).shards.get(0).members().featureLevel())
+                .isEqualTo(6);
+        assertThat(schemaOf(backup)).isNull();
+    }
+
+    private Path importCsv(String config) throws IOException {
+        Path classes = Files.createDirectory(next());
+        Files.writeString(classes.resolve("application.conf"), config);
+        Path out = next();
+        assertThat(new CommandLine(new ImportCommand())
+                        .execute(
+                                Files.writeString(next(), "id,pages\nann,5\n").toString(),
+                                "--out=" + out,
+                                "--name=purses",
+                                "--class-path=" + classes,
+                                "--definition=" + Diaries.class.getName() + ".first"))
+                .isZero();
+        return out;
+    }
+
+    private static Object pagesOfAnn(Application release, Path backup) throws IOException {
+        return restored(release, backup, 0).ask(0, null, new Diaries.Write("ann", ""));
+    }
+
+    private static StoredSchema schemaOf(Path backup) throws IOException {
+        return StoredSchema.read(BackupOutline.read(backup, FIRST.codec).cells());
+    }
+
+    private static FoldedService restored(Application release, Path backup, int shards) throws IOException {
+        return new FoldedService(release, layout(shards), new Random(2)).restore(backup);
+    }
+}
