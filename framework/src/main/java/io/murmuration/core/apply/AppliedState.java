@@ -51,7 +51,7 @@ public final class AppliedState<S> {
     private LogTime time = LogTime.START;
     private Members members;
     private LevelRules rules;
-    private FoldRules foldRules;
+    private FoldRules foldRules = FoldRules.LATEST;
     private Sessions sessions;
     private ManagedTables managed = new ManagedTables(ManagedState.EMPTY, rows);
     private @Nullable ResultTracker results;

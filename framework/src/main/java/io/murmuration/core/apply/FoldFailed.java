@@ -86,7 +86,8 @@ public final class FoldFailed extends RuntimeException {
                 "the stored schema",
                 "Group " + group + ": this release would misread the stored data. "
                         + Remedy.named(String.join(" ", differences), group),
-                "This replica does not serve, and keeps its data. Stop the rollout, and roll this node back or deploy a corrected release.",
+                "This replica does not serve, and keeps its data. Stop the rollout, and"
+                        + " roll this node back or deploy a corrected release.",
                 symptom);
         failure.schemaMismatch = true;
         return failure;

@@ -30,8 +30,8 @@ public final class SchemaEntries {
             throw FoldFailed.misreads(
                     state.blueprint().group(),
                     index,
-                    List.of(
-                            "The group holds entities, but this machine has another kind of state. Give it another name."),
+                    List.of("The group holds entities, but this machine has"
+                            + " another kind of state. Give it another name."),
                     null);
         }
         boolean describes = change.step() == Step.DESCRIBE;

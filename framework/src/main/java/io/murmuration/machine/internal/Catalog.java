@@ -174,15 +174,13 @@ record Catalog(int version, long rows, List<Stored> indices) {
             throw IndexNotReady.refusal(
                     id, catalog.progressOf(stored, relation, cells).sentence());
         }
-        StoredSchema schema = StoredSchema.read(cells);
-        if (schema != null
-                && (index.removed == Integer.MAX_VALUE || schema.indices().containsKey(id))) {
+        if (StoredSchema.existsIn(cells) && index.removed > catalog.version()) {
             throw IndexNotReady.refusal(
                     id,
                     "The index " + id + " is not built. That begins once all members declare it"
                             + (index.added == 0 ? "." : ", and machine version " + index.added + " is active."));
         }
-        if (stored != null || schema != null || index.removed <= catalog.version()) {
+        if (stored != null || index.removed <= catalog.version()) {
             throw Refusals.of("The index " + id + " has been removed. Use another.");
         }
         if (index.added > Math.max(0, catalog.version())) {

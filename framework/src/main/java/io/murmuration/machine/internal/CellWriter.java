@@ -41,6 +41,11 @@ final class CellWriter {
         return described;
     }
 
+    /** The active machine version. */
+    int version() {
+        return version;
+    }
+
     Cells cells() {
         return cells;
     }

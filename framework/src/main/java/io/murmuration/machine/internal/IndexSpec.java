@@ -184,7 +184,8 @@ public final class IndexSpec<T, V> implements Index<T, V> {
                 + (described
                         ? ". Once all members run the same function, run \"murmuration rebuild-index " + id
                                 + "\" for its group or service."
-                        : ". If its function has changed, replace it with removedIn and addedIn under a new machine version.");
+                        : ". If its function has changed, replace it with removedIn"
+                                + " and addedIn under a new machine version.");
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.murmuration.machine.internal.CellKeys.Space;
 import io.murmuration.machine.internal.Cells.Cell;
 import io.murmuration.machine.internal.IndexStates.Stale;
 import io.murmuration.machine.spi.EntityRefused;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -65,13 +66,13 @@ public record SchemaChange(Step step, String target, String detail) {
         CellWriter writer = new CellWriter(cells, index, version);
         IndexStates indices = IndexStates.read(cells);
         switch (step) {
-            case DESCRIBE -> describe(writer, indices, version);
+            case DESCRIBE -> describe(writer, indices);
             case BEGIN -> {
                 String name = Objects.requireNonNull(StoredSchema.read(cells))
                         .indices()
                         .get(target);
                 if (name != null) {
-                    begin(writer, Relation.named(name), target, version);
+                    begin(writer, Relation.named(name), target);
                 }
             }
             case BUILD -> {
@@ -101,7 +102,7 @@ public record SchemaChange(Step step, String target, String detail) {
     }
 
     /** A build from before the first description has entries beyond its cursor, so it begins again. */
-    private void describe(CellWriter writer, IndexStates indices, int version) {
+    private void describe(CellWriter writer, IndexStates indices) {
         boolean first = !StoredSchema.existsIn(writer.cells());
         Map<String, String> wanted = StoredSchema.parse(detail).indices();
         writer.set(StoredSchema.key(), detail);
@@ -115,12 +116,12 @@ public record SchemaChange(Step step, String target, String detail) {
                 .forEach(id -> writer.set(Space.PROBLEM.key(id), null));
         wanted.forEach((id, name) -> {
             if (Relation.named(name).isEmptyIn(writer.cells())) {
-                begin(writer, Relation.named(name), id, version);
+                begin(writer, Relation.named(name), id);
             }
         });
     }
 
-    private static void begin(CellWriter writer, Relation relation, String id, int version) {
+    private static void begin(CellWriter writer, Relation relation, String id) {
         Catalog catalog = writer.catalog(relation);
         if (catalog.find(id) == null
                 && !writer.cells().cell(Space.PROBLEM.key(id)).exists()) {
@@ -128,7 +129,7 @@ public record SchemaChange(Step step, String target, String detail) {
             writer.store(
                     relation,
                     new Catalog(
-                            version,
+                            writer.version(),
                             catalog.rows(),
                             Stream.concat(catalog.indices().stream(), Stream.of(index))
                                     .toList()));
@@ -159,7 +160,9 @@ public record SchemaChange(Step step, String target, String detail) {
         if (name != null) {
             Relation relation = Relation.named(name);
             Catalog catalog = writer.catalog(relation);
-            writer.store(relation, catalog.with(Objects.requireNonNull(catalog.find(id)), null));
+            List<Stored> others =
+                    catalog.with(Objects.requireNonNull(catalog.find(id)), null).indices();
+            writer.store(relation, new Catalog(writer.version(), catalog.rows(), others));
             markLeftovers(writer, id);
         }
         // An invalidation must not undo a rebuild that has overtaken it.

@@ -77,6 +77,12 @@ public final class WireSamples {
 
     /** One of each payload. */
     static List<Entry> entries() {
+        List<Entry> all = new ArrayList<>(heldTimers());
+        all.add(new Entry(new EntryId(LARGE + all.size(), 3), 5, new Payload.SchemaChanged("BLOCK orders.status ß")));
+        return all;
+    }
+
+    private static List<Entry> heldTimers() {
         List<Entry> all = new ArrayList<>(managedEntries());
         for (Payload payload : List.of(
                 new Payload.Resume("ß"),
@@ -173,8 +179,9 @@ public final class WireSamples {
         bodies.put("CampaignNow", new ElectionRpc.CampaignNow(4, 1000));
         bodies.put("AppendEntries of every payload", new LogRpc.AppendEntries(3, 9, last, baseEntries(), 15));
         bodies.put("AppendEntries of level 3", new LogRpc.AppendEntries(3, 9, last, managedEntries(), 15));
-        bodies.put("AppendEntries of level 5", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
+        bodies.put("AppendEntries of level 5", new LogRpc.AppendEntries(3, 9, last, heldTimers(), 15));
         bodies.put("AppendEntries of level 7", new LogRpc.AppendEntries(3, 9, last, heldResult(), 15));
+        bodies.put("AppendEntries of a schema", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
         bodies.put("Outcomes of level 3", new ClientRpc.Outcomes(GATEWAY_ID, 7, extendedOutcomes()));
         bodies.put("AppendEntries of one message", new LogRpc.AppendEntries(3, 9, last, together(), 15));
         bodies.put("AppendEntries as a probe", new LogRpc.AppendEntries(3, 1, EntryId.NONE, List.of(), 0));
@@ -210,6 +217,9 @@ public final class WireSamples {
         bodies.put("SnapshotArrived", new SnapshotRpc.SnapshotArrived(SNAPSHOT));
         bodies.put("SnapshotGone", new SnapshotRpc.SnapshotGone(SNAPSHOT));
         bodies.put("KeySpace", new MachineRpc.KeySpace(5L << 30));
+        bodies.put(
+                "SchemaReport",
+                new MachineRpc.SchemaReport(4096, true, List.of("a", "b"), List.of("/c"), List.of("d"), List.of("e")));
         bodies.put("CannotRead", new MachineRpc.CannotRead(List.of("ann", "bob")));
         bodies.put("OutcomeHash", new MachineRpc.OutcomeHash(4096, 0x7172_7374_7576_7778L, 0x8123_4567_89AB_CDEFL));
         bodies.put("HashWanted", new MachineRpc.HashWanted(GROUP, 3, 4096, true, 3000));
@@ -348,8 +358,9 @@ public final class WireSamples {
         records.put("EntriesAppended of one message", new StoreRecord.EntriesAppended(together()));
         records.put("EntriesAppended of every payload", new StoreRecord.EntriesAppended(baseEntries()));
         records.put("EntriesAppended of level 3", new StoreRecord.EntriesAppended(managedEntries()));
-        records.put("EntriesAppended of level 5", new StoreRecord.EntriesAppended(entries()));
+        records.put("EntriesAppended of level 5", new StoreRecord.EntriesAppended(heldTimers()));
         records.put("EntriesAppended of level 7", new StoreRecord.EntriesAppended(heldResult()));
+        records.put("EntriesAppended of a schema", new StoreRecord.EntriesAppended(entries()));
         records.put(
                 "PrefixDropped",
                 new StoreRecord.PrefixDropped(

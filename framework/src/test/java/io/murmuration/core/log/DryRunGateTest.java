@@ -76,6 +76,21 @@ class DryRunGateTest {
     }
 
     @Test
+    void anEntryThatTheMachineAsksForPrecedesTheQueuedCommandsOnce() {
+        DryRun request = proposed(1, 2);
+        Payload description = new Payload.SchemaChanged("DESCRIBE  1");
+
+        DryRun again = one(log.dryRunEnded(request.after(description), 0), Effect.RunDry.class)
+                .request();
+        log.dryRunEnded(request.after(description), 0);
+        log.dryRunEnded(again.result(3, Map.of()), 0);
+
+        assertThat(log.last().index()).isEqualTo(4);
+        assertThat(log.entry(2).payload()).isEqualTo(description);
+        assertThat(log.entry(3).payload()).isEqualTo(request.entries().get(0).payload());
+    }
+
+    @Test
     void aConfigurationEntryInvalidatesTheDryRun() {
         DryRun request = proposed(1);
 

@@ -195,6 +195,9 @@ final class DrivenReplica implements ReplicaHost {
     public void send(Endpoint endpoint, String node, Wire wire) {
         if (wire.body() instanceof MachineRpc.OutcomeHash hash) {
             hashes.insert(0, " " + hash.shape() + ":" + Long.toHexString(hash.chain()));
+        } else if (wire.body() instanceof MachineRpc.SchemaReport report && report.asks()) {
+            // The peer runs the same release.
+            mailbox.add(new Wire(GROUP, PEER, core.appliedState().schema().report(report.applied(), false)));
         } else if (wire.body() instanceof MachineRpc.HashReport report) {
             verified = report.detail();
         } else if (wire.body() instanceof ClientRpc.Opened opened) {

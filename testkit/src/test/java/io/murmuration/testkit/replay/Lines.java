@@ -43,6 +43,8 @@ final class Lines {
                     + set.members().machineVersion();
         } else if (payload instanceof Payload.Resume resume) {
             return "resumes " + resume.queue();
+        } else if (payload instanceof Payload.SchemaChanged changed) {
+            return changed.change().lines().findFirst().orElseThrow();
         } else if (payload instanceof Payload.RetentionSet set) {
             return "retention " + set.retention().millis() + " "
                     + set.retention().bytes();

@@ -103,9 +103,8 @@ final class SchemaPlanner {
         Set<String> outdated = reports.stale(SchemaReport::outdated, now).keySet();
         for (String id : outdated) {
             if (indices.maintained().containsKey(id)) {
-                port.warn(
-                        "the index " + id
-                                + " is discarded (a member has not maintained it; it is built again once all members declare it)");
+                port.warn("the index " + id + " is discarded (a member has not maintained it; it is"
+                        + " built again once all members declare it)");
                 return new SchemaChange(Step.DISCARD, id);
             }
             steps.add(new SchemaChange(Step.CLEAR, id));

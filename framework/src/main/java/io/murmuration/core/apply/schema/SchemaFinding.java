@@ -42,14 +42,13 @@ public record SchemaFinding(Kind kind, String sentence) {
                 .forEach(id ->
                         all.add(new SchemaFinding(Kind.INDEX_INVALID, IndexSpec.mismatch(id, schema.isStored()))));
         schema.unbuilt()
-                .forEach(
-                        id -> all.add(
-                                new SchemaFinding(
-                                        Kind.PENDING,
-                                        "The index " + id + " is not built. That begins once "
-                                                + (schema.isStored()
-                                                        ? "all members declare it."
-                                                        : "feature level 7 is active. Below it, a new index needs addedIn and a machine version."))));
+                .forEach(id -> all.add(new SchemaFinding(
+                        Kind.PENDING,
+                        "The index " + id + " is not built. That begins once "
+                                + (schema.isStored()
+                                        ? "all members declare it."
+                                        : "feature level 7 is active. Below it, a new index"
+                                                + " needs addedIn and a machine version."))));
         return all;
     }
 }

@@ -11,6 +11,7 @@ import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.Sessions;
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.leader.DeliveryLimits;
 import io.murmuration.core.apply.leader.DryRunCopy;
 import io.murmuration.core.apply.leader.LeaderPort;
@@ -96,7 +97,10 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
 
     /** Starts a release from a snapshot. */
     void restart(StateMachine<?> folds) {
-        start(folds, snapshots.decode(snapshots.encode(machine.appliedState().image())));
+        Image<?> image =
+                snapshots.decode(snapshots.encode(machine.appliedState().image()));
+        RowTable table = RowTable.of(image.state());
+        start(folds, table == null ? image : image.withState(table.placedIn(folds.initial())));
     }
 
     private void start(StateMachine<?> folds, Image<?> image) {
@@ -169,6 +173,11 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         } else {
             tasks.notDelivered(attempt.id(), "it is down", failure, millis * MILLI);
         }
+        step();
+    }
+
+    void receive(Peer from, MachineRpc.SchemaReport report) {
+        tasks.schemaReport(from, report, millis * MILLI);
         step();
     }
 

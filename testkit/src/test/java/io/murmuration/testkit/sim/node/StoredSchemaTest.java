@@ -1,0 +1,320 @@
+package io.murmuration.testkit.sim.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.entities.EntityScan;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.schema.ReplicaSchema;
+import io.murmuration.core.apply.schema.SchemaFinding;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.Index;
+import io.murmuration.machine.RowRange;
+import io.murmuration.machine.Table;
+import io.murmuration.machine.internal.IndexCheck;
+import io.murmuration.machine.internal.IndexSample;
+import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.StoredSchema;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Later releases of one application meet the snapshot of its first. */
+class StoredSchemaTest {
+    record Team(int size) {}
+
+    record Room(int seats) {}
+
+    record Member(String mail) {}
+
+    record Join(String team, String id, String mail) implements Command<Void> {}
+
+    record Book(String room) implements Command<Void> {}
+
+    private static final Table<Member> MEMBERS = Table.of("members", Member.class);
+    private static final Table<Member> PEOPLE = Table.of("people", Member.class);
+    private static final Index<Member, String> MAIL = MEMBERS.index("mail", Member::mail);
+    private static final Index<Member, String> LOWER = byMail(mail -> mail.toLowerCase(Locale.ROOT));
+    private static final Index<Member, Integer> LENGTH = MEMBERS.index("size", member -> member.mail.length());
+
+    private LoneLeader leader;
+
+    private static Index<Member, String> byMail(UnaryOperator<String> form) {
+        return MEMBERS.index("mail", member -> form.apply(member.mail));
+    }
+
+    private static EntityBuilder<Team> teams(Table<Member> table) {
+        return Entities.startingFrom(new Team(0), Join.class, Join::team)
+                .table(table)
+                .onRows(Join.class, (team, rows, join, meta) -> {
+                    rows.put(table, join.id, new Member(join.mail));
+                    return Applied.of(team);
+                });
+    }
+
+    private static EntityBuilder<Team> teamsWithoutRows() {
+        return Entities.startingFrom(new Team(0), Join.class, Join::team)
+                .on(Join.class, (team, join, meta) -> Applied.of(team));
+    }
+
+    private static EntityBuilder<Room> rooms() {
+        return Entities.startingFrom(new Room(0), Book.class, Book::room)
+                .on(
+                        Book.class,
+                        (room, book, meta) -> Applied.of(new Room(1)).schedule("end", Duration.ofDays(1), book));
+    }
+
+    private void start(EntityBuilder<?> release, int level, int members) {
+        leader = new LoneLeader(release.build(), level);
+        IntStream.range(0, members).forEach(at -> join(at, "User" + at));
+    }
+
+    private void startWithRooms(int level) {
+        start(teams(MEMBERS).kind("rooms", rooms()), level, 300);
+        IntStream.range(0, 300).forEach(at -> leader.ask(null, new Book("r" + at)));
+    }
+
+    private Payload join(int id, String mail) {
+        return leader.ask(null, new Join("team", "id" + (10_000 + id), mail));
+    }
+
+    private ReplicaSchema schema() {
+        return leader.machine.appliedState().schema();
+    }
+
+    private RowTable table() {
+        return leader.machine.appliedState().table();
+    }
+
+    private Entities<?> state() {
+        return (Entities<?>) leader.machine.state();
+    }
+
+    private int count(RowRange<Member> range) {
+        return state().rows(range.limitedTo(1_000)).entries().size();
+    }
+
+    private List<SchemaFinding.Kind> findings() {
+        return SchemaFinding.of(schema()).stream().map(SchemaFinding::kind).toList();
+    }
+
+    /** These members report that they run the leader's release. */
+    private void confirm(Peer... members) {
+        for (Peer member : members) {
+            leader.receive(member, schema().report(leader.machine.applied().index(), false));
+        }
+        leader.pass(1);
+    }
+
+    private void deploy(EntityBuilder<?> release) {
+        leader.restart(release.build());
+        confirm(LoneLeader.SECOND, LoneLeader.THIRD);
+    }
+
+    private void assertRefused(EntityBuilder<?> release, String... words) {
+        assertThatThrownBy(() -> leader.restart(release.build()))
+                .isInstanceOfSatisfying(
+                        FoldFailed.class,
+                        failure -> assertThat(failure.schemaMismatch()).isTrue())
+                .hasMessageContainingAll(words);
+    }
+
+    private List<String> scan() {
+        try (EntityScan scan = table().newScan(new IndexCheck(schema().kinds(), table()), any -> true)) {
+            while (!scan.next(() -> false).ended()) {}
+            return scan.mismatched();
+        }
+    }
+
+    @Test
+    void aReleaseThatWouldMisreadTheDataIsRefusedWithARemedy() {
+        startWithRooms(FeatureLevel.LATEST);
+
+        assertRefused(teams(PEOPLE).kind("rooms", rooms()), "The table members", ".formerly(\"members\")");
+        assertRefused(teams(MEMBERS).kind("halls", rooms()), "The kind rooms", ".droppingKind(\"rooms\")");
+        assertRefused(rooms().kind("rooms", teams(MEMBERS)), "Keep the first kind first");
+        assertRefused(teamsWithoutRows().kind("rooms", rooms().table(MEMBERS)), "on its former kind");
+        assertRefused(
+                teamsWithoutRows().table(Table.of("members", Room.class)).kind("rooms", rooms()),
+                "holds values of the type");
+    }
+
+    @Test
+    void anAliasKeepsTheDataAndTheRollback() {
+        startWithRooms(FeatureLevel.LATEST);
+        Table<Member> renamed = PEOPLE.formerly("members");
+
+        deploy(teams(renamed).kind("halls", "rooms", rooms()));
+        join(300, "new");
+
+        assertThat(count(renamed.all())).isEqualTo(301);
+        assertThat(state().kind("halls", Room.class).size()).isEqualTo(300);
+        deploy(teams(MEMBERS).kind("rooms", rooms()));
+        assertThat(count(MEMBERS.all())).isEqualTo(301);
+    }
+
+    @Test
+    void aDeclarationWithoutDataDoesNotBlockARollback() {
+        start(
+                teams(MEMBERS)
+                        .table(PEOPLE)
+                        .index(PEOPLE.index("mail", Member::mail))
+                        .kind("rooms", rooms()),
+                FeatureLevel.LATEST,
+                1);
+
+        deploy(teams(MEMBERS));
+
+        assertThat(StoredSchema.read(table()).relations()).containsOnlyKeys("/", "members");
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void undeclaredDataFromBeforeTheDescriptionIsKeptAndReported() {
+        startWithRooms(FeatureLevel.CHECKED_REPLAY);
+        deploy(teams(PEOPLE).kind("rooms", rooms()));
+        leader.commit(new Payload.MembersSet(leader.machine.members().withFeatureLevel(FeatureLevel.LATEST)));
+        leader.pass(1);
+
+        deploy(teams(PEOPLE).kind("rooms", rooms()));
+
+        assertThat(schema().isStored()).isTrue();
+        assertThat(findings()).containsExactly(SchemaFinding.Kind.UNDECLARED_DATA);
+        deploy(teams(PEOPLE.formerly("members")).kind("rooms", rooms()));
+        assertThat(count(MEMBERS.all())).isEqualTo(300);
+    }
+
+    @Test
+    void aDropWaitsForEveryMemberAndCannotBeRolledBack() {
+        startWithRooms(FeatureLevel.LATEST);
+        leader.restart(teamsWithoutRows()
+                .droppingTable("members")
+                .droppingKind("rooms")
+                .build());
+        leader.pass(20_000);
+        confirm(LoneLeader.SECOND);
+        assertThat(StoredRelations.in(table())).containsExactly("/", "/rooms", "members");
+        assertRefused(teamsWithoutRows(), "The table members is stored");
+
+        confirm(LoneLeader.THIRD);
+
+        assertThat(StoredRelations.in(table())).containsExactly("/");
+        assertThat(leader.machine.managed().timers()).isEmpty();
+        assertRefused(teams(MEMBERS), "The table members was dropped");
+        deploy(teamsWithoutRows());
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void anIndexIsBuiltOnceAllDeclareItAndAgainAfterARollback() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 300);
+        MachineRpc.SchemaReport old = schema().report(leader.machine.applied().index(), false);
+        leader.restart(teams(MEMBERS).index(MAIL).build());
+        for (int second = 0; second < 10; second++) {
+            leader.receive(LoneLeader.THIRD, old);
+            confirm(LoneLeader.SECOND);
+            leader.pass(1_000);
+        }
+        assertThatThrownBy(() -> count(MAIL.all())).hasMessageContaining("once all members declare it");
+        assertThat(findings()).containsExactly(SchemaFinding.Kind.PENDING);
+
+        confirm(LoneLeader.THIRD);
+        assertThat(count(MAIL.all())).isEqualTo(300);
+
+        deploy(teams(MEMBERS));
+        join(7, "changed");
+        deploy(teams(MEMBERS).index(MAIL));
+        assertThat(count(MAIL.is("changed"))).isOne();
+        assertThat(scan()).isEmpty();
+    }
+
+    @Test
+    void aRowBlocksOnlyItsIndexUntilItIsCorrected() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 300);
+        join(7, "x".repeat(2_000));
+
+        deploy(teams(MEMBERS).index(MAIL).index(LENGTH));
+
+        assertThat(count(LENGTH.all())).isEqualTo(300);
+        assertThatThrownBy(() -> count(MAIL.all())).hasMessageContainingAll("blocked", "id10007");
+        assertThat(findings()).containsExactly(SchemaFinding.Kind.INDEX_BLOCKED);
+        assertThat(join(7, "y".repeat(2_000))).isInstanceOf(Payload.Proposed.class);
+        assertThat(join(8, "y".repeat(2_000))).isInstanceOf(Payload.Aborted.class);
+        join(7, "short");
+        leader.pass(2_000);
+        assertThat(count(MAIL.all())).isEqualTo(300);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void anUnfinishedBuildIsCheckedToo() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 300);
+        join(7, "x".repeat(2_000));
+        deploy(teams(MEMBERS).index(MAIL));
+        join(8, "Before the cursor");
+        join(299, "After it");
+        assertThat(scan()).isEmpty();
+
+        deploy(teams(MEMBERS).index(LOWER));
+
+        assertThat(scan()).containsExactly("members.mail");
+        assertThat(IndexSample.mismatched(schema().kinds(), table())).containsExactly("members.mail");
+    }
+
+    @Test
+    void aWriteThatMissesItsOldEntryInvalidatesTheIndexUntilItIsRebuilt() {
+        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 300);
+        deploy(teams(MEMBERS).index(LOWER));
+
+        assertThat(join(7, "Ann")).isInstanceOf(Payload.Proposed.class);
+
+        assertThatThrownBy(() -> count(LOWER.is("user8"))).hasMessageContaining("do not match");
+        leader.pass(20_000);
+        assertThatThrownBy(() -> count(LOWER.is("user8"))).hasMessageContaining("rebuild-index members.mail");
+        assertThat(findings()).containsExactly(SchemaFinding.Kind.INDEX_INVALID);
+        leader.commit(new Payload.Proposed(
+                1, 999, 999, new SystemCommand(SystemCommand.Kind.REBUILD_INDEX, "members.mail").encoded()));
+        leader.pass(6_000); // The other members are silent.
+        assertThat(count(LOWER.is("user8"))).isOne();
+        assertThat(scan()).isEmpty();
+    }
+
+    @Test
+    void theCheckAtStartReadsNoMoreOfTenTimesTheRows() {
+        List<Integer> calls = new ArrayList<>();
+        for (int rows : List.of(200, 2_000)) {
+            List<String> seen = new ArrayList<>();
+            start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, rows);
+            deploy(teams(MEMBERS).index(byMail(mail -> seen.add(mail) && mail.equals("User1500") ? "rare" : mail)));
+            var unused = new LoneMachine(leader.machine);
+            calls.add(seen.size());
+        }
+
+        assertThat(calls.get(1)).isPositive().isEqualTo(calls.get(0));
+        assertThat(schema().mismatched()).isEmpty();
+        assertThat(scan()).as("what the sample has missed").containsExactly("members.mail");
+    }
+
+    @Test
+    void aDescriptionKeepsItsStoredText() {
+        String text = "1\nrelation\t/\tChange\tTeam\nrelation\tmembers\t/\tMember\tmembers.mail\tmembers.size@2"
+                + "\ntype\tMember\tmail:String\nmigration\tMember\t2\ndropped\t/rooms\nfeed\tEvent 1000 4096\nimported";
+
+        assertThat(StoredSchema.parse(text).text()).isEqualTo(text);
+        assertThat(StoredSchema.parse(text).indices()).containsOnlyKeys("members.mail", "members.size@2");
+        assertThatThrownBy(() -> StoredSchema.parse("2")).hasMessageContaining("newer release");
+    }
+}
