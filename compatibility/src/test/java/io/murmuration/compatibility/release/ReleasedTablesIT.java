@@ -122,9 +122,6 @@ final class ReleasedTablesIT {
             Opened library = openService(cluster, backups, Library.SERVICE);
             open(cluster, backups, node -> node.start(Turnstile.group()));
             requireRecordedAndFinished(cluster);
-            if (!imported) {
-                join(TablesWriter.pendingBuild(cluster.nodes, library.client).retryTimers(TIMEOUT));
-            }
             requireBuiltIndex(library);
             cluster.requireIntact();
         }

@@ -144,7 +144,7 @@ final class TablesWriter {
     }
 
     /** The pending work of the shard whose index is unfinished. */
-    static PendingWork pendingBuild(FixtureCluster cluster, GroupClient library) {
+    private static PendingWork pendingBuild(FixtureCluster cluster, GroupClient library) {
         ShardedGroup<?> service = ((ShardedService) library).definition();
         return cluster.replicas(service.groupName(service.shardOf(COLLECTOR)))
                 .get(0)
