@@ -12,6 +12,8 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.time.LinkWindow;
 import io.murmuration.core.model.time.LinkWindows;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +37,13 @@ final class SnapshotReceiver {
     private final LinkWindows links;
     private @Nullable SnapshotDownload download;
     private long bufferBytes = Long.MAX_VALUE;
-    private @Nullable SnapshotId refused;
-    private long refusedUntil;
+
+    /** Until when each snapshot is not fetched again. It has one for each holder, because they are asked in turn. */
+    private final Map<SnapshotId, Long> refusedUntil = new HashMap<>();
+
+    /** Why the downloads since the last usable one have failed, which is logged once. */
+    private String failure = "";
+
     /** The number of the latest download. */
     private long number;
 
@@ -64,7 +71,7 @@ final class SnapshotReceiver {
         if (download != null && download.id().equals(offer.id())) {
             return;
         }
-        if (offer.id().equals(refused) && now - refusedUntil < 0) {
+        if (now - refusedUntil.getOrDefault(offer.id(), now) < 0) {
             return;
         }
         if (offer.size() > settings.bytesMax() && !streams()) {
@@ -113,8 +120,7 @@ final class SnapshotReceiver {
     void importFailed(long which, String why, long now) {
         SnapshotDownload current = download;
         if (current != null && which == number) {
-            out.warn("The snapshot at " + current.held().last() + " from "
-                    + current.id().holder() + " is not installed, and will be fetched again. " + why);
+            warnOnce(current, why, "is not installed, and will be fetched again. " + why);
             retryLater(current, now);
         }
     }
@@ -203,12 +209,11 @@ final class SnapshotReceiver {
         SnapshotDownload current = in(SnapshotDownload.Phase.DECODER);
         if (current != null) {
             download = null;
-            refuse(
-                    current.id(),
-                    now,
-                    "The snapshot at " + current.held().last() + " from "
-                            + current.id().holder() + " cannot be read here (" + why
-                            + "); run the same version of the application on all nodes.");
+            avoid(current.id(), now, REFUSED_TIMEOUTS);
+            warnOnce(
+                    current,
+                    why,
+                    "cannot be read here (" + why + "); run the same version of the application on all nodes.");
         }
     }
 
@@ -216,6 +221,7 @@ final class SnapshotReceiver {
     void stored() {
         SnapshotDownload current = in(SnapshotDownload.Phase.STORE);
         if (current != null) {
+            failure = "";
             out.emit(current.installing());
         }
     }
@@ -229,8 +235,7 @@ final class SnapshotReceiver {
 
     private void retryLater(SnapshotDownload current, long now) {
         download = null;
-        refused = current.id();
-        refusedUntil = Deadline.after(now, settings.timeouts(UNSAVED_TIMEOUTS));
+        avoid(current.id(), now, UNSAVED_TIMEOUTS);
     }
 
     /** Log has installed the snapshot, or does not need it. */
@@ -299,9 +304,23 @@ final class SnapshotReceiver {
     }
 
     private void refuse(SnapshotId id, long now, String why) {
-        refused = id;
-        refusedUntil = Deadline.after(now, settings.timeouts(REFUSED_TIMEOUTS));
+        avoid(id, now, REFUSED_TIMEOUTS);
         out.warn(why);
+    }
+
+    private void avoid(SnapshotId id, long now, int timeouts) {
+        refusedUntil
+                .keySet()
+                .removeIf(other -> other.holder().node().equals(id.holder().node()));
+        refusedUntil.put(id, Deadline.after(now, settings.timeouts(timeouts)));
+    }
+
+    private void warnOnce(SnapshotDownload current, String cause, String predicate) {
+        if (!cause.equals(failure)) {
+            failure = cause;
+            out.warn("The snapshot at " + current.held().last() + " from "
+                    + current.id().holder() + " " + predicate);
+        }
     }
 
     void limitBuffer(long bytes) {

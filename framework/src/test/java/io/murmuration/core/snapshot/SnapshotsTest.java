@@ -355,6 +355,21 @@ class SnapshotsTest {
     }
 
     @Test
+    void neitherFetchesNorWarnsAgainWhenTwoMembersOfferUndecodableSnapshotsInTurn() {
+        List<Held> offers = List.of(held(N2, 5, TEN), held(N3, 5, TEN));
+        List<Effect> warnings = new ArrayList<>();
+        for (Held offer : offers) {
+            core.fetch(offer, now);
+            feed(offer, TEN);
+            warnings.addAll(core.undecodable("class Till is unknown", now));
+        }
+
+        assertThat(offers)
+                .allSatisfy(offer -> assertThat(core.fetch(offer, now + T)).isEmpty());
+        assertThat(warnings).hasSize(1);
+    }
+
+    @Test
     void refusesASnapshotThatIsTooLargeWithoutPullingIt() {
         Held large = held(N2, 5, Blocks.of(new byte[101]));
 
