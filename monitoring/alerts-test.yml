@@ -354,6 +354,14 @@ tests:
         values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_replicas_with_finding{kind="unreadable_values",node="n1",job="murmuration",instance="n1"}'
         values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="incompatible_release",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="index_invalid",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="index_blocked",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="undeclared_data",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_replicas_with_finding{kind="keys_full",node="n1",job="murmuration",instance="n1"}'
         values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_idempotency_key_retention_seconds{group="bank",node="n1",job="murmuration",instance="n1"}'
@@ -383,6 +391,37 @@ tests:
               summary: "The release on n1 cannot read stored entities, timers, effects or replies of 1 groups."
               description: "Stop the rollout, and run murmuration explain on this node."
       - {alertname: MurmurationUnreadableValues, eval_time: 8m, exp_alerts: []}
+      - {alertname: MurmurationIncompatibleRelease, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationIncompatibleRelease
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: incompatible_release, severity: critical}
+            exp_annotations:
+              summary: "The release on n1 cannot use the stored data of 1 groups."
+              description: "Stop the rollout, run murmuration explain on this node, and roll it back."
+      - {alertname: MurmurationIncompatibleRelease, eval_time: 8m, exp_alerts: []}
+      - {alertname: MurmurationIndexUnusable, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationIndexUnusable
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: index_invalid, severity: critical}
+            exp_annotations:
+              summary: "1 groups on n1 have an index that cannot be read until an operator acts."
+              description: "Run murmuration explain on this node."
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: index_blocked, severity: critical}
+            exp_annotations:
+              summary: "1 groups on n1 have an index that cannot be read until an operator acts."
+              description: "Run murmuration explain on this node."
+      - {alertname: MurmurationIndexUnusable, eval_time: 8m, exp_alerts: []}
+      - {alertname: MurmurationUndeclaredData, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationUndeclaredData
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: undeclared_data, severity: warning}
+            exp_annotations:
+              summary: "1 groups on n1 keep a table or kind that the release does not declare."
+              description: "Run murmuration explain on this node, and declare or drop it."
+      - {alertname: MurmurationUndeclaredData, eval_time: 8m, exp_alerts: []}
       - {alertname: MurmurationKeysFull, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationKeysFull
         eval_time: 4m

@@ -307,6 +307,27 @@ groups:
           summary: "The release on {{ $labels.instance }} cannot read stored entities, timers, effects or replies of {{ $value }} groups."
           description: "Stop the rollout, and run murmuration explain on this node."
 
+      - alert: MurmurationIncompatibleRelease
+        expr: max_over_time(murmuration_replicas_with_finding{kind="incompatible_release"}[2m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The release on {{ $labels.instance }} cannot use the stored data of {{ $value }} groups."
+          description: "Stop the rollout, run murmuration explain on this node, and roll it back."
+
+      - alert: MurmurationIndexUnusable
+        expr: max_over_time(murmuration_replicas_with_finding{kind=~"index_invalid|index_blocked"}[2m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} groups on {{ $labels.instance }} have an index that cannot be read until an operator acts."
+          description: "Run murmuration explain on this node."
+
+      - alert: MurmurationUndeclaredData
+        expr: max_over_time(murmuration_replicas_with_finding{kind="undeclared_data"}[2m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} groups on {{ $labels.instance }} keep a table or kind that the release does not declare."
+          description: "Run murmuration explain on this node, and declare or drop it."
+
       - alert: MurmurationKeysFull
         expr: max_over_time(murmuration_replicas_with_finding{kind="keys_full"}[2m]) > 0
         labels: {severity: warning}

@@ -176,7 +176,31 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.4.0
          */
-        PROJECTION_LAGGING;
+        PROJECTION_LAGGING,
+        /**
+         * This node's release cannot use the stored data, so its replica does not serve. The data is intact.
+         *
+         * @since 0.5.0
+         */
+        INCOMPATIBLE_RELEASE,
+        /**
+         * An index does not match its rows, so it cannot be read until it is rebuilt.
+         *
+         * @since 0.5.0
+         */
+        INDEX_INVALID,
+        /**
+         * The build of an index waits at a row that it cannot index.
+         *
+         * @since 0.5.0
+         */
+        INDEX_BLOCKED,
+        /**
+         * The group keeps data of a table or kind that this node's release does not declare.
+         *
+         * @since 0.5.0
+         */
+        UNDECLARED_DATA;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
@@ -185,8 +209,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @return false for {@link #PROJECTION_FAILING}, {@link #PROJECTION_LAGGING}, {@link #MEMORY_FULL},
          *     {@link #CPU_STARVED}, {@link #KEYS_FULL}, {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING},
-         *     {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING}, {@link #UNREADABLE_VALUES}
-         *     and {@link #TIMERS_SET_ASIDE}
+         *     {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING}, {@link #UNREADABLE_VALUES},
+         *     {@link #INDEX_INVALID}, {@link #INDEX_BLOCKED}, {@link #UNDECLARED_DATA} and {@link #TIMERS_SET_ASIDE}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
@@ -202,6 +226,9 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
                         UPGRADE_PENDING,
                         UNREADABLE_VALUES,
                         TIMERS_SET_ASIDE,
+                        INDEX_INVALID,
+                        INDEX_BLOCKED,
+                        UNDECLARED_DATA,
                         CPU_STARVED -> false;
                 default -> true;
             };

@@ -44,7 +44,8 @@ public interface GroupClient {
      * Waits, without a timeout, until requests can be served for the first time: a replica has caught up with a leader,
      * or a client has found the members. Requests need not wait for it.
      *
-     * @return a stage that fails with an {@link IllegalStateException} if the group is stopped on this node first
+     * @return a stage that fails with an {@link IllegalStateException} if the group is stopped on this node first, or
+     *     cannot serve because the deployed release cannot use its stored data
      * @since 0.3.0
      */
     default CompletionStage<Void> ready() {

@@ -49,6 +49,14 @@ public interface GatewayMessage {
         }
     }
 
+    /**
+     * This node's release cannot use the stored data. That holds until its replica has applied the index.
+     *
+     * @param stops whether the replica stops because of it, so that only a later run can apply the index
+     * @param why the difference and the remedy, as sentences
+     */
+    record Incompatible(long index, boolean stops, String why) implements GatewayMessage {}
+
     /** The group's id is known although this node is not a member. Commands go to the other nodes. */
     record GroupIs(UUID group) implements GatewayMessage {}
 

@@ -77,6 +77,9 @@ public interface GroupMessage {
     /** An operator no longer wants to be told that a node belongs to another group. */
     record Dismiss(String node) implements GroupMessage {}
 
+    /** This release cannot decode a stored or downloaded snapshot, although it is intact. */
+    record Undecodable(long index, String why) implements GroupMessage {}
+
     /** The replica must halt. */
     record MustHalt(Halt halt) implements GroupMessage {}
 

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param notices what is known of other nodes
  * @param contacts whom the Election actor hears
  * @param termStarts the first retained entry of each of the log's newest terms, oldest first
+ * @param incompatible why this node's release cannot use the stored data, or empty
  */
 public record StatusReplies(
         String group,
@@ -50,7 +51,8 @@ public record StatusReplies(
         @Nullable SnapshotsView snapshots,
         PeerNotices notices,
         StatusPart.Contacts contacts,
-        List<EntryId> termStarts) {
+        List<EntryId> termStarts,
+        String incompatible) {
 
     /** How long the replica's actors have to answer. */
     public static final Duration TIMEOUT = Duration.ofMillis(1_500);
@@ -87,7 +89,8 @@ public record StatusReplies(
                 null,
                 PeerNotices.NONE,
                 StatusPart.Contacts.NONE,
-                List.of());
+                List.of(),
+                "");
     }
 
     /** A running replica whose actors have not replied yet. */
@@ -108,7 +111,8 @@ public record StatusReplies(
                 null,
                 PeerNotices.NONE,
                 StatusPart.Contacts.NONE,
-                List.of());
+                List.of(),
+                "");
     }
 
     public StatusReplies with(StatusPart part) {
@@ -126,11 +130,12 @@ public record StatusReplies(
                 part instanceof StatusPart.OfSnapshots reply ? reply.view() : snapshots,
                 part instanceof StatusPart.OfLog reply ? reply.notices() : notices,
                 part instanceof StatusPart.OfElection reply ? reply.contacts() : contacts,
-                part instanceof StatusPart.OfLog reply ? reply.termStarts() : termStarts);
+                part instanceof StatusPart.OfLog reply ? reply.termStarts() : termStarts,
+                incompatible);
     }
 
-    /** Adds the Gateway's part to the replies of a replica that is not running. */
-    public StatusReplies with(ClientView view) {
+    /** Adds the Gateway's part. */
+    public StatusReplies with(ClientView view, String incompatible) {
         return new StatusReplies(
                 group,
                 groupId,
@@ -145,7 +150,8 @@ public record StatusReplies(
                 snapshots,
                 notices,
                 contacts,
-                termStarts);
+                termStarts,
+                incompatible);
     }
 
     /** Whether all four actors have replied. */
@@ -188,7 +194,7 @@ public record StatusReplies(
                     List.of(),
                     null,
                     Map.of(),
-                    down.why());
+                    incompatible.isEmpty() ? down.why() : incompatible);
         }
         Members members = log == null ? Members.NONE : log.members();
         MembersView view = MembersView.of(members);
@@ -227,6 +233,9 @@ public record StatusReplies(
         why = why == null && isWithoutState() ? whyNoState() : why;
         why = why == null ? apart() : why;
         why = why == null && awaitsSnapshot() ? AWAITS_SNAPSHOT : why;
+        if (!incompatible.isEmpty()) {
+            return why == null ? incompatible : incompatible + " " + why;
+        }
         return why == null || trouble.isEmpty() ? why : why + " " + restartNotice();
     }
 
@@ -268,7 +277,9 @@ public record StatusReplies(
 
     /** Explains a replica without a state. */
     public String whyNoState() {
-        return machine == null || machine.unreadable().isEmpty() ? NO_STATE : NO_STATE + " " + machine.unreadable();
+        return machine == null || machine.unreadable().isEmpty() || !incompatible.isEmpty()
+                ? NO_STATE
+                : NO_STATE + " " + machine.unreadable();
     }
 
     /** The replica's entities; null if it has none, or has not reported them. */

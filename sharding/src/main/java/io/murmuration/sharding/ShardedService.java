@@ -47,7 +47,8 @@ public interface ShardedService extends GroupClient {
      * for it, and are also served while the placement group is unavailable.
      *
      * @return a stage that fails with an {@link IllegalStateException} if the service was created with another number
-     *     of shards, replication factor or key hash, or is stopped on this node first
+     *     of shards, replication factor or key hash, or is stopped on this node first. It also fails if, before all
+     *     shards exist, this node's release cannot use the stored data of one
      */
     @Override
     CompletionStage<Void> ready();

@@ -20,6 +20,7 @@ import io.murmuration.bootstrap.admin.json.GroupDocuments.ViewTiming;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServicePlacement;
 import io.murmuration.bootstrap.admin.json.ServiceDocuments.ServicePlacement.Shard;
 import io.murmuration.bootstrap.health.HealthRules;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.sharding.Placement;
 import java.time.Duration;
 import java.util.Collection;
@@ -76,18 +77,21 @@ final class Documents {
                 status.outgoing(),
                 status.learners(),
                 new TreeMap<>(status.matched()),
-                table == null ? null : entities(table),
+                table == null ? null : entities(table, status.group()),
                 service,
                 service == null ? null : rules.isMoving(status.group()) && !rules.isLeftOver(status),
                 drained);
     }
 
-    private static EntityTable entities(TableView table) {
+    private static EntityTable entities(TableView table, String group) {
+        List<Problem> schema = map(
+                table.schema(), each -> new Problem(each.kind().name(), null, Remedy.named(each.sentence(), group)));
         return new EntityTable(
                 table.storage(),
                 table.entities(),
                 table.encodedBytes(),
                 table.building().isEmpty() ? null : table.building(),
+                schema.isEmpty() ? null : schema,
                 table.onDisk() ? table.diskBytes() : null,
                 table.onDisk() ? table.unwrittenBytes() : null,
                 table.onDisk() ? table.cache() : null);

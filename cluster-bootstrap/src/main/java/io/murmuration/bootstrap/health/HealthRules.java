@@ -4,6 +4,7 @@ import io.murmuration.Explanation;
 import io.murmuration.Finding;
 import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
@@ -81,6 +82,9 @@ public final class HealthRules {
 
     /** The rule of {@code /ready}. */
     public boolean isHealthy(Status status) {
+        if (RefusalCause.of(status.problem()) == RefusalCause.INCOMPATIBLE_RELEASE) {
+            return false;
+        }
         return participates(status)
                 || (isMoving(status.group()) && status.replicaRole() != ReplicaRole.STALLED)
                 || isPlacementWithoutQuorum(status);

@@ -74,6 +74,61 @@ final class StopRuleTest {
     }
 
     @Test
+    void anIncompatibleReleaseHoldsAllOtherNodesWhateverTheirQuorums() {
+        group("g", "n1", "n2", "n3", "n4", "n5");
+        group("h", "n1", "n2", "n6");
+        incompatible("n5", "stopped");
+
+        assertThat(List.of("n1", "n4", "n6"))
+                .allSatisfy(node -> assertThat(reasons(node)).containsExactly("g INCOMPATIBLE_RELEASE"));
+        assertThat(reasons("n5")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stopped", "follower"})
+    void eitherOfTwoNodesWithAnIncompatibleReleaseCanBeRolledBack(String role) {
+        group("g", "n1", "n2", "n3");
+        incompatible("n2", role);
+        incompatible("n3", role);
+
+        assertThat(reasons("n1")).contains("g INCOMPATIBLE_RELEASE");
+        assertThat(List.of("n2", "n3")).allMatch(node -> reasons(node).isEmpty());
+    }
+
+    @Test
+    void anIncompatibleReplicaThatStillVotesWaitsForOneThatHasStopped() {
+        group("g", "n1", "n2", "n3");
+        incompatible("n2", "follower");
+        incompatible("n3", "stopped");
+
+        assertThat(reasons("n2")).containsExactly("g NO_MAJORITY");
+        assertThat(reasons("n3")).isEmpty();
+    }
+
+    @Test
+    void anOnlyMemberThatLeadsWithoutAUsableStateCanBeRolledBack() {
+        group("g", "n1");
+        incompatible("n1", "leader");
+
+        assertThat(reasons("n1")).isEmpty();
+    }
+
+    @Test
+    void anIncompatibleReleaseDoesNotHoldTheNodeThatItsRollbackWaitsFor() {
+        group("g", "n1", "n3", "n4");
+        group("h", "n1", "n2", "n3");
+        incompatible("n3", "stopped");
+        nodes.get("n2").get("h").put("role", "stopped").put("why", "It needs a restart.");
+
+        assertThat(reasons("n3")).containsExactly("h NO_MAJORITY");
+        assertThat(reasons("n2")).isEmpty();
+    }
+
+    private void incompatible(String node, String role) {
+        finding(replica(node).put("role", role).put("why", "It has another release."), "INCOMPATIBLE_RELEASE", node);
+    }
+
+    @Test
     void theScanOfARemovedReplicaHoldsNoNode() {
         group("g", "n1", "n2", "n3");
         group("h", "n4");

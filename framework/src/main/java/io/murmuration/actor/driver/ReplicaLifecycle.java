@@ -20,6 +20,7 @@ import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
 import java.time.Duration;
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaLifecycle {
     /** Bounds the wait for a leadership transfer, because the phases of Pekko's CoordinatedShutdown are short. */
     private static final Duration TRANSFER_WAIT_MAX = Duration.ofSeconds(3);
+
+    private static final String UNDECODABLE_REMEDY = " Deploy a release that can read it; nothing is lost.";
 
     /**
      * The settings of the replica.
@@ -127,6 +130,9 @@ public final class ReplicaLifecycle {
         /** The index at which the group was deleted, or 0. */
         long deletedAt;
 
+        /** Why this release could not decode the replica's newest snapshot, or empty. */
+        String undecodable = "";
+
         /** Finds the members that serve while a placed replica stays down. */
         @Nullable
         LookupDriver lookup;
@@ -161,6 +167,9 @@ public final class ReplicaLifecycle {
     /** Why the next run of the replica must halt, until its journal records that. */
     private @Nullable Halt pendingHalt;
 
+    /** The last failure of a fold that was logged. Every restart meets it again. */
+    private String loggedFailure = "";
+
     public ReplicaLifecycle(StartMode mode, Host host) {
         this.mode = mode;
         this.host = host;
@@ -190,7 +199,7 @@ public final class ReplicaLifecycle {
         } else if (message instanceof SnapshotsMessage.Failed failed) {
             fail(failed.why(), failed.cause());
         } else if (phase == Phase.ACTIVE) {
-            whileActive(message, Objects.requireNonNull(run().driver));
+            checkingSchema(() -> whileActive(message, Objects.requireNonNull(run().driver)));
         } else if (phase == Phase.LEAVING) {
             whileLeaving(message);
         } else if (phase == Phase.DOWN) {
@@ -237,7 +246,23 @@ public final class ReplicaLifecycle {
 
     /** The journal and the newest snapshot are known, so the driver can start the replica or halt it. */
     public void startFrom(StartingPoint point) {
-        Objects.requireNonNull(run().driver).startFrom(point, pendingHalt);
+        if (point.state() == StartingPoint.State.LOST && !run().undecodable.isEmpty()) {
+            // Any state that another member supplies will do.
+            reportIncompatible(1, false, run().undecodable + UNDECODABLE_REMEDY);
+        }
+        checkingSchema(() -> Objects.requireNonNull(run().driver).startFrom(point, pendingHalt));
+    }
+
+    /** The driver restores the state machine on this thread, before it has an actor that could fail. */
+    private void checkingSchema(Runnable step) {
+        try {
+            step.run();
+        } catch (FoldFailed failure) {
+            if (!failure.schemaMismatch()) {
+                throw failure;
+            }
+            fail(String.valueOf(failure.getMessage()), failure);
+        }
     }
 
     /** See {@link GroupDriver.Host#haltLifted}. */
@@ -263,6 +288,8 @@ public final class ReplicaLifecycle {
         } else if (message instanceof GroupMessage.MustHalt update && actors().running()) {
             pendingHalt = update.halt();
             stop(StopReason.RESTART, "This replica halts and keeps its data.");
+        } else if (message instanceof GroupMessage.Undecodable snapshot) {
+            undecodable(snapshot);
         } else if (message instanceof GroupMessage.Restart restart) {
             stop(StopReason.RESTART, restart.why());
         } else if (message instanceof GroupMessage.Deleted update) {
@@ -305,6 +332,39 @@ public final class ReplicaLifecycle {
 
     // ---- failures
 
+    private void undecodable(GroupMessage.Undecodable snapshot) {
+        String why = "The snapshot at index " + snapshot.index() + " of group " + group() + " cannot be decoded ("
+                + snapshot.why() + ").";
+        if (actors().running()) {
+            reportIncompatible(snapshot.index(), false, why + UNDECODABLE_REMEDY);
+        } else if (run().undecodable.isEmpty()) {
+            run().undecodable = why;
+            actors().logOnce(why + " It is skipped.", true);
+        }
+    }
+
+    private void reportIncompatible(long index, boolean stops, String why) {
+        actors().toGateway(new GatewayMessage.Incompatible(index, stops, Remedy.named(why, group())));
+    }
+
+    /** Logs why the replica stops. If another release would help, callers and the other nodes learn that too. */
+    private void report(String event, String reason, @Nullable Throwable cause) {
+        if (!(cause instanceof FoldFailed)) {
+            actors().log().error("[{}] {} ({})", label(), event, reason);
+        } else if (!reason.equals(loggedFailure)) {
+            loggedFailure = reason;
+            actors().log().error("[{}] {} ({})", label(), event, reason, cause.getCause());
+        }
+        host.replicaFailed();
+        // The entries may have been replayed only because their snapshot was skipped.
+        String why = (run().undecodable + " " + reason).strip();
+        if (cause instanceof FoldFailed fold) {
+            reportIncompatible(fold.index(), true, why);
+        } else if (cause instanceof Diverged diverged && diverged.inReplay()) {
+            reportIncompatible(diverged.index(), true, why);
+        }
+    }
+
     /** An actor of the replica has terminated, with this exception or with none. */
     public void actorEnded(String actor, @Nullable Throwable cause) {
         if (phase == Phase.ACTIVE
@@ -326,8 +386,7 @@ public final class ReplicaLifecycle {
                 + " A committed entry is never skipped, so this replica only votes and stores entries until it"
                 + " gets a snapshot from a member that has applied it. If no member can, deploy a version that can"
                 + " apply it; nothing is lost.";
-        actors().log().error("[{}] replica restarts without its state ({})", label(), reason);
-        host.replicaFailed();
+        report("replica restarts without its state", reason, failure);
         run().restartsAtOnce = failure.index() > unfoldable;
         unfoldable = failure.index();
         reseeds = true;
@@ -344,8 +403,7 @@ public final class ReplicaLifecycle {
             if (cause instanceof TableFailed table && table.kind() == TableFailed.Kind.CORRUPT) {
                 reason += discardState();
             }
-            actors().log().error("[{}] replica stops ({})", label(), reason);
-            host.replicaFailed();
+            report("replica stops", reason, cause);
             run().staysDown = staysDown != null;
             run().diverged = cause instanceof Diverged;
             if (cause instanceof ForkDetected detected) {
@@ -531,6 +589,11 @@ public final class ReplicaLifecycle {
     /** The driver of the current run, or null unless its journal has been read and it has not been stopped. */
     public @Nullable GroupDriver driver() {
         return phase == Phase.ACTIVE || phase == Phase.LEAVING ? run().driver : null;
+    }
+
+    /** Whether this run has skipped, and logged, a snapshot that this release cannot decode. */
+    public boolean skippedUndecodable() {
+        return !run().undecodable.isEmpty();
     }
 
     /** Whether a graceful stop is waiting for the leadership transfer. */

@@ -41,9 +41,9 @@ final class RestartPolicy {
     static @Nullable String staysDown(@Nullable Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-            if (cause instanceof FoldFailed) {
+            if (cause instanceof FoldFailed fold) {
                 // The application's exception is not examined, whatever its type.
-                return null;
+                return fold.schemaMismatch() ? DOWN.strip() : null;
             }
             if (cause instanceof ForkDetected) {
                 // It restarts as a halted replica, which reports the fork.

@@ -1,5 +1,6 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.PurgeStep;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
@@ -219,6 +220,17 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     public void undecodable(String why) {
         perform(core.undecodable(why, host.nanos()));
+    }
+
+    /** The index of the snapshot that is being downloaded, or 0. */
+    public long incomingIndex() {
+        SnapshotsView.IncomingSnapshot incoming = core.view(host.nanos()).incoming();
+        return incoming == null ? 0 : incoming.held().id().index();
+    }
+
+    @Override
+    public void importUndecodable(String why) {
+        host.toGroup(new GroupMessage.Undecodable(incomingIndex(), why));
     }
 
     public void saved(long index) {

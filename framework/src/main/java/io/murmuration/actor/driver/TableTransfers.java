@@ -7,6 +7,7 @@ import io.murmuration.actor.table.TableImport;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.SnapshotRpc.SnapshotChunk;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.table.TableEnvelope;
@@ -34,6 +35,9 @@ final class TableTransfers {
         void perform(List<Effect> effects);
 
         void send(Effect.Send effect);
+
+        /** This release cannot decode the current download. */
+        void importUndecodable(String why);
     }
 
     private final TableSnapshots tables;
@@ -125,6 +129,10 @@ final class TableTransfers {
                 current.failed = true;
                 return () -> {
                     rethrowIfFinal(failure);
+                    if ((failure instanceof Codec.CodecException || failure instanceof FoldFailed)
+                            && core.downloads(current.number)) {
+                        owner.importUndecodable(describe(failure));
+                    }
                     owner.perform(core.importFailed(current.number, describe(failure), clock.getAsLong()));
                 };
             }
@@ -133,7 +141,7 @@ final class TableTransfers {
 
     /** No other snapshot would help in these cases, so the replica stops. */
     private static void rethrowIfFinal(Throwable failure) {
-        if (failure instanceof FoldFailed fold && fold.machineTooOld()) {
+        if (failure instanceof FoldFailed fold && (fold.machineTooOld() || fold.schemaMismatch())) {
             throw fold;
         }
         if (failure instanceof TableFailed table && table.kind() == TableFailed.Kind.DISK) {

@@ -15,13 +15,14 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.FeedAccess;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -34,8 +35,10 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
     final String group;
     final RequestSubmitter submitter;
     final GroupSettings settings;
-    private final CompletableFuture<Void> ready = new CompletableFuture<>();
-    private final AtomicBoolean probing = new AtomicBoolean();
+
+    /** Null until it is asked for, and again after a failure that a rollback elsewhere or a reseed can end. */
+    private final AtomicReference<@Nullable CompletableFuture<Void>> readiness = new AtomicReference<>();
+
     private volatile Supplier<@Nullable CallObserver> observers = () -> null;
 
     /** Creates a codec for a type of events; null if the client has all types of its group. */
@@ -72,13 +75,16 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
 
     @Override
     public CompletionStage<Void> ready() {
-        if (!probing.getAndSet(true)) {
-            probeUntilReady();
+        CompletableFuture<Void> fresh = new CompletableFuture<>();
+        CompletableFuture<Void> ready = readiness.compareAndExchange(null, fresh);
+        if (ready == null) {
+            ready = fresh;
+            probeUntilReady(ready);
         }
         return ready.whenCompleteAsync((done, failure) -> {}, submitter.callers());
     }
 
-    private void probeUntilReady() {
+    private void probeUntilReady(CompletableFuture<Void> ready) {
         String why = submitter.stopped();
         if (why != null) {
             ready.completeExceptionally(new IllegalStateException("The group " + group + " has stopped: " + why));
@@ -87,11 +93,14 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
         probe().whenComplete((serves, failure) -> {
             if (failure == null && serves) {
                 ready.complete(null);
+            } else if (failure != null && RefusalCause.of(failure.getMessage()) == RefusalCause.INCOMPATIBLE_RELEASE) {
+                readiness.set(null);
+                ready.completeExceptionally(new IllegalStateException(failure.getMessage()));
             } else {
                 var unused = submitter
                         .port()
                         .schedule(
-                                this::probeUntilReady,
+                                () -> probeUntilReady(ready),
                                 settings.electionTimeout().toNanos() / 2);
             }
         });

@@ -30,6 +30,7 @@ import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
+import io.murmuration.core.client.ClientView;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Failure;
 import io.murmuration.core.client.Request;
@@ -136,6 +137,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     private final RandomGenerator random;
     private final WaitDriver waits;
     private final AnswerWindow answers;
+    private final IncompatibleReleases releases;
     /** Null on a node with a replica. */
     private final @Nullable UsageReporter usage;
 
@@ -187,6 +189,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         this.activity = new MachineActivity(port::nanos);
         this.replies = new ResultTranslator(group, codec, port);
         this.toOtherGateway = (to, wire) -> host.send(Endpoint.GATEWAY, to, wire);
+        this.releases = new IncompatibleReleases(node, settings.electionTimeout(), toOtherGateway);
         this.remoteQueries = evaluator == null
                 ? null
                 : new RemoteQueryHandler(
@@ -219,7 +222,8 @@ public final class GatewayDriver implements ClientDriver.Host {
                         context.memory().pool(MemoryUse.WAITERS)),
                 client,
                 driver,
-                new GatewayWaits(port, completions, toOtherGateway, usage, this::readForWaiters));
+                new GatewayWaits(
+                        port, completions, toOtherGateway, usage, this::readForWaiters, this::incompatibility));
     }
 
     // ---- messages
@@ -245,6 +249,8 @@ public final class GatewayDriver implements ClientDriver.Host {
             onMembersAre(update);
         } else if (message instanceof GatewayMessage.ReplicaDown down) {
             onReplicaDown(down);
+        } else if (message instanceof GatewayMessage.Incompatible report) {
+            releases.report(report);
         } else if (message instanceof GatewayMessage.AskStatus ask) {
             onAskStatus(ask);
         } else if (message instanceof GatewayMessage.RequestSnapshot) {
@@ -292,7 +298,12 @@ public final class GatewayDriver implements ClientDriver.Host {
         }
         if (asked instanceof GatewayMessage.FindGroup) {
             boolean found = driver.groupId() != null;
-            completions.decided(asked.outcome(), caller -> caller.complete(found));
+            String cause = found ? "" : releases.causeOfFailedSearch(now);
+            completions.decided(
+                    asked.outcome(),
+                    cause.isEmpty()
+                            ? caller -> caller.complete(found)
+                            : caller -> caller.fail(new NotAppliedException.NoLeader(cause)));
             return;
         }
         if (asked instanceof GatewayMessage.Read read && read.forward() != null && forwards(read)) {
@@ -445,7 +456,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     }
 
     private void onWire(Wire wire) {
-        if (verifier.receive(wire) || purges.receive(wire)) {
+        if (releases.receive(wire, nanos()) || verifier.receive(wire) || purges.receive(wire)) {
             return;
         }
         UUID id = driver.groupId();
@@ -472,6 +483,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         replicaUp = true;
         replicaStarts++;
         verifier.replicaUp();
+        releases.replicaUp(machine);
         activity = machine;
         lag.reset();
         leads.set(false);
@@ -484,6 +496,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         replicaUp = false;
         replicaStopped(down.why());
         verifier.observe(down);
+        releases.replicaDown(down.stop() == StopReason.DELETION);
         role = down.role();
         stop = down.stop();
         why = down.why();
@@ -502,10 +515,13 @@ public final class GatewayDriver implements ClientDriver.Host {
         if (!replicaUp || id == null) {
             StatusReplies parts = StatusReplies.down(
                     group, id, settings, new StatusReplies.Down(role, stop, why, membersWhileDown()));
-            ask.parts().complete(parts.with(client.view(nanos())));
+            ask.parts().complete(parts.with(client.view(nanos()), releases.own()));
         } else {
-            StatusReplies parts = StatusReplies.running(group, id, settings, trouble(), client.view(nanos()));
-            host.collectStatus(parts, ask.parts());
+            ClientView view = client.view(nanos());
+            String incompatible = releases.own();
+            StatusReplies parts =
+                    StatusReplies.running(group, id, settings, incompatible.isEmpty() ? trouble() : "", view);
+            host.collectStatus(parts.with(view, incompatible), ask.parts());
         }
     }
 
@@ -678,11 +694,33 @@ public final class GatewayDriver implements ClientDriver.Host {
     public void fail(Effect.Fail fail) {
         purges.failed(fail);
         PendingRead read = reads.remove(fail.number());
-        RuntimeException exception =
-                ResultTranslator.exception(read == null ? fail : withCause(fail, read), lastFailure, group);
+        RuntimeException exception = exception(read == null ? fail : withCause(fail, read));
         completions.decided(commands.remove(fail.number()), caller -> caller.fail(exception));
         completions.decided(removeQuery(fail.number()), caller -> caller.fail(exception));
         completions.decided(read == null ? null : read.outcome(), caller -> caller.fail(exception));
+    }
+
+    /** Keeps the kind of the failure, which alone says whether the request may have taken effect. */
+    private RuntimeException exception(Effect.Fail fail) {
+        boolean unknown = fail.failure() == Failure.UNKNOWN;
+        boolean unserved = fail.failure() == Failure.NO_LEADER || fail.failure() == Failure.CLOSED;
+        String cause = unknown || unserved ? incompatibility() : "";
+        if (cause.isEmpty()) {
+            String own = unknown || unserved ? releases.own() : "";
+            return own.isEmpty()
+                    ? ResultTranslator.exception(fail, lastFailure, group)
+                    : reworded(fail, fail.sentence() + " " + own);
+        }
+        return reworded(fail, cause + " " + (unknown ? fail.sentence() : "This request had no effect."));
+    }
+
+    private RuntimeException reworded(Effect.Fail fail, String sentence) {
+        return ResultTranslator.exception(
+                new Effect.Fail(fail.number(), fail.failure(), sentence, fail.retryAfter()), "", group);
+    }
+
+    private String incompatibility() {
+        return releases.cause(driver.groupId() == null ? List.of() : client.knownVoters(), nanos());
     }
 
     /** Adds the cause to a read's timeout. The core does not know what the Machine was doing. */

@@ -8,6 +8,7 @@ import io.murmuration.actor.wait.WaitDriver;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a {@link WaitDriver} to its Gateway. */
@@ -17,6 +18,7 @@ final class GatewayWaits implements WaitDriver.Host {
     private final BiConsumer<String, Wire> toOtherGateway;
     private final @Nullable UsageReporter usage;
     private final Consumer<MachineMessage.Read> machine;
+    private final Supplier<String> incompatibility;
     private @Nullable Future<?> timer;
 
     GatewayWaits(
@@ -24,12 +26,19 @@ final class GatewayWaits implements WaitDriver.Host {
             CompletionDispatcher completions,
             BiConsumer<String, Wire> toOtherGateway,
             @Nullable UsageReporter usage,
-            Consumer<MachineMessage.Read> machine) {
+            Consumer<MachineMessage.Read> machine,
+            Supplier<String> incompatibility) {
         this.gateway = gateway;
         this.completions = completions;
         this.toOtherGateway = toOtherGateway;
         this.usage = usage;
         this.machine = machine;
+        this.incompatibility = incompatibility;
+    }
+
+    @Override
+    public String incompatibility() {
+        return incompatibility.get();
     }
 
     @Override

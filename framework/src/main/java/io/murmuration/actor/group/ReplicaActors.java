@@ -30,6 +30,8 @@ import io.murmuration.actor.replica.SnapshotCoder;
 import io.murmuration.actor.replica.SnapshotsActor;
 import io.murmuration.actor.replica.StoreActor;
 import io.murmuration.actor.table.TableSnapshots;
+import io.murmuration.core.apply.Diverged;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.model.InvariantViolation;
@@ -47,7 +49,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -154,7 +158,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
             lifecycle.fail(String.valueOf(mismatch.getMessage()), mismatch);
             return;
         }
-        logOnce(state.notice(stored), true);
+        logOnce(state.notice(lifecycle.skippedUndecodable() ? new SnapshotsMessage.None() : stored), true);
         unreadableTable = tables != null && stored instanceof SnapshotsMessage.Unreadable lost ? lost.why() : "";
         recovered = state;
         lifecycle.startFrom(state.point());
@@ -180,7 +184,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 context.actor().getSystem().settings().config());
         MachineActivity activity = new MachineActivity(System::nanoTime);
         ActorRef<MachineMessage> machine = spawn(
-                activity.of(MachineActor.create(lean, core, effectRunner(), unreadableTable), core),
+                unlogged(activity.of(MachineActor.create(lean, core, effectRunner(), unreadableTable), core)),
                 "machine-behind",
                 DispatcherSelector.fromConfig(
                         tables != null && tables.isOnDisk() ? NodeTables.FOLD_DISPATCHER : MachineActor.DISPATCHER));
@@ -205,6 +209,13 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 context.gateway(),
                 context.actor().getSelf());
         introduce(refs, state, lean, activity);
+    }
+
+    /** The lifecycle logs these failures once, whereas Pekko would do so after every restart. */
+    private static <M> Behavior<M> unlogged(Behavior<M> machine) {
+        SupervisorStrategy stop = SupervisorStrategy.stop().withLoggingEnabled(false);
+        Behavior<M> folding = Behaviors.supervise(machine).onFailure(FoldFailed.class, stop);
+        return Behaviors.supervise(folding).onFailure(Diverged.class, stop);
     }
 
     private EffectRunner effectRunner() {

@@ -21,6 +21,7 @@ import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.machine.MachineOptions;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -133,15 +134,22 @@ public record SnapshotCoder(
     }
 
     /**
-     * Wraps background work that decodes a snapshot. If this node's state machine is too old for it, the continuation
-     * throws and so stops the replica, because no other snapshot would help. The same holds for a full disk.
+     * Wraps background work that decodes a snapshot. If this node's state machine is too old for it or has another
+     * schema, the continuation throws and so stops the replica, because no other snapshot would help. The same holds
+     * for a full disk.
+     *
+     * @param undecodable receives the cause, on the background thread, if the work fails because of this release
      */
-    static Supplier<Runnable> stoppingIfTooOld(Supplier<Runnable> decoding) {
+    static Supplier<Runnable> stoppingIfFinal(Supplier<Runnable> decoding, Consumer<String> undecodable) {
         return () -> {
             try {
                 return decoding.get();
+            } catch (Codec.CodecException failure) {
+                undecodable.accept(FoldFailed.describe(failure));
+                throw failure;
             } catch (FoldFailed failure) {
-                if (!failure.machineTooOld()) {
+                if (!failure.machineTooOld() && !failure.schemaMismatch()) {
+                    undecodable.accept(failure.problem());
                     throw failure;
                 }
                 return () -> {

@@ -1,5 +1,6 @@
 package io.murmuration.actor.replica;
 
+import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.dispatch.BackgroundTasks;
 import io.murmuration.actor.format.MalformedException;
@@ -10,13 +11,14 @@ import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds a replica's newest snapshot that can be read and decoded, and logs why it skips each newer one. */
+/** Finds a replica's newest snapshot that can be read and decoded, and reports why it skips each newer one. */
 final class SnapshotFinder {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFinder.class);
 
@@ -25,6 +27,7 @@ final class SnapshotFinder {
     private final SnapshotCoder coder;
     private final SnapshotLoads loads;
     private final BackgroundTasks background;
+    private final Consumer<GroupMessage> group;
     private final Consumer<SnapshotsMessage.Stored> answer;
 
     SnapshotFinder(
@@ -33,12 +36,14 @@ final class SnapshotFinder {
             SnapshotCoder coder,
             SnapshotLoads loads,
             BackgroundTasks background,
+            Consumer<GroupMessage> group,
             Consumer<SnapshotsMessage.Stored> answer) {
         this.context = context;
         this.id = id;
         this.coder = coder;
         this.loads = loads;
         this.background = background;
+        this.group = group;
         this.answer = answer;
     }
 
@@ -72,23 +77,32 @@ final class SnapshotFinder {
 
     private void decode(SelectedSnapshot found) {
         long index = found.metadata().sequenceNr();
+        AtomicBoolean reported = new AtomicBoolean();
         background.run(
-                SnapshotCoder.stoppingIfTooOld(() -> {
-                    SnapshotsMessage.Stored stored = decoded(index, found.snapshot());
-                    return () -> {
-                        context.recorder()
-                                .snapshotRecovered(index, found.metadata().timestamp());
-                        answer.accept(stored);
-                    };
-                }),
+                SnapshotCoder.stoppingIfFinal(
+                        () -> {
+                            SnapshotsMessage.Stored stored = decoded(index, found.snapshot());
+                            return () -> {
+                                context.recorder()
+                                        .snapshotRecovered(
+                                                index, found.metadata().timestamp());
+                                answer.accept(stored);
+                            };
+                        },
+                        why -> {
+                            reported.set(true);
+                            group.accept(new GroupMessage.Undecodable(index, why));
+                        }),
                 why -> () -> {
                     String skipReason =
                             "The snapshot at index " + index + " of " + id + " cannot be used (" + why + ").";
-                    LOG.warn(
-                            "[{}/{} snapshots] skipping a snapshot and looking for an older one ({})",
-                            context.group(),
-                            context.self().node(),
-                            skipReason);
+                    if (!reported.get()) {
+                        LOG.warn(
+                                "[{}/{} snapshots] skipping a snapshot and looking for an older one ({})",
+                                context.group(),
+                                context.self().node(),
+                                skipReason);
+                    }
                     upTo(index - 1, skipReason);
                 });
     }

@@ -99,7 +99,9 @@ public final class SnapshotsActor {
     }
 
     private <E extends Throwable> E failed(String why, E cause) {
-        LOG.error("{} stops ({})", name(), why, cause);
+        if (!(cause instanceof FoldFailed)) {
+            LOG.error("{} stops ({})", name(), why, cause);
+        }
         parent.tell(new SnapshotsMessage.Failed(why, cause));
         return cause;
     }
@@ -273,7 +275,7 @@ public final class SnapshotsActor {
                 return;
             }
             loadRequested = true;
-            new SnapshotFinder(context, persistenceId(), coder, loads, background, stored -> {
+            new SnapshotFinder(context, persistenceId(), coder, loads, background, parent::tell, stored -> {
                         storeKnown = true;
                         newest = stored instanceof SnapshotsMessage.Newest found ? found.held() : null;
                         replyTo.tell(stored);
@@ -353,11 +355,14 @@ public final class SnapshotsActor {
 
         @Override
         public void decode(Effect.Decode effect) {
+            long index = running().incomingIndex();
             background.run(
-                    SnapshotCoder.stoppingIfTooOld(() -> {
-                        Content content = coder.fromBytes(context.id(), effect.bytes());
-                        return () -> running().decoded(content.last(), content.members(), content.image());
-                    }),
+                    SnapshotCoder.stoppingIfFinal(
+                            () -> {
+                                Content content = coder.fromBytes(context.id(), effect.bytes());
+                                return () -> running().decoded(content.last(), content.members(), content.image());
+                            },
+                            why -> parent.tell(new GroupMessage.Undecodable(index, why))),
                     why -> () -> running().undecodable(why));
         }
 

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param scanning the groups whose entities one node has not all decoded yet
  * @param unreadable the groups in which it has found some that it cannot decode
  * @param stalled the groups in which its disk or an actor is stalled
+ * @param incompatible the groups whose stored data its release cannot use at all
  */
-public record EntityCheck(List<String> scanning, List<String> unreadable, List<String> stalled) {
+public record EntityCheck(
+        List<String> scanning, List<String> unreadable, List<String> stalled, List<String> incompatible) {
     /** Reads the response of {@code /explain}. */
     static EntityCheck of(JsonNode explanations) {
         return new EntityCheck(
@@ -26,7 +28,8 @@ public record EntityCheck(List<String> scanning, List<String> unreadable, List<S
                         .map(JsonNode::asText)
                         .toList(),
                 groupsWith("UNREADABLE_ENTITIES", explanations),
-                groupsWith("STALLED", explanations));
+                groupsWith("STALLED", explanations),
+                groupsWith("INCOMPATIBLE_RELEASE", explanations));
     }
 
     private static List<String> groupsWith(String kind, JsonNode explanations) {
@@ -43,7 +46,7 @@ public record EntityCheck(List<String> scanning, List<String> unreadable, List<S
      * out of service, because the other node cannot stop before it is back.
      */
     static List<Blocker> blockers(NodeReport own, Collection<NodeReport> all) {
-        if (!own.entities().unreadable().isEmpty()) {
+        if (own.entities().needsAnotherRelease()) {
             return List.of();
         }
         return all.stream()
@@ -54,7 +57,11 @@ public record EntityCheck(List<String> scanning, List<String> unreadable, List<S
                 .toList();
     }
 
-    private static boolean serves(NodeReport own, NodeReport.ReplicaReport replica) {
+    boolean needsAnotherRelease() {
+        return !unreadable.isEmpty() || !incompatible.isEmpty();
+    }
+
+    static boolean serves(NodeReport own, NodeReport.ReplicaReport replica) {
         return !replica.troubled() && !own.entities().stalled().contains(replica.group());
     }
 

@@ -12,6 +12,7 @@ import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.TableView;
 import io.murmuration.actor.memory.MemoryView;
+import io.murmuration.core.apply.schema.SchemaFinding;
 import io.murmuration.core.client.ClientView;
 import io.murmuration.core.election.Health;
 import io.murmuration.core.election.Heard;
@@ -64,6 +65,9 @@ public final class Explainer {
             // First, because it is the likely cause of the others.
             explainer.findings.add(0, new Finding(Kind.CPU_STARVED, replies.node(), starvation));
         }
+        if (!replies.incompatible().isEmpty()) {
+            explainer.findings.add(0, new Finding(Kind.INCOMPATIBLE_RELEASE, replies.node(), replies.incompatible()));
+        }
         List<Finding> named = explainer.findings.stream()
                 .map(each -> new Finding(each.kind(), each.node(), Remedy.named(each.message(), replies.group())))
                 .toList();
@@ -73,7 +77,8 @@ public final class Explainer {
     private void collectFindings() {
         StatusReplies.Down down = replies.down();
         if (down != null) {
-            own(kindOf(down.role()), down.why());
+            boolean explained = replies.incompatible().endsWith(Remedy.named(down.why(), replies.group()));
+            own(kindOf(down.role()), explained ? "This replica has stopped, and keeps its data." : down.why());
             return;
         }
         String silent = replies.silent();
@@ -257,6 +262,12 @@ public final class Explainer {
         TableView table = replies.table();
         if (table != null && !table.unreadable().isEmpty()) {
             own(Kind.UNREADABLE_ENTITIES, table.unreadable());
+        }
+        for (SchemaFinding finding : table == null ? List.<SchemaFinding>of() : table.schema()) {
+            Kind kind = TableExplainer.kindOf(finding);
+            if (kind != null) {
+                group(kind, finding.sentence());
+            }
         }
         if (machine != null && machine.hasState() && log != null && election != null && election.leader() != null) {
             findings.addAll(new ManagedExplainer(

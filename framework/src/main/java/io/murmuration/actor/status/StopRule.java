@@ -51,6 +51,7 @@ public final class StopRule {
         NO_ANSWER,
         UNREADABLE_ENTITIES,
         SCANNING_ENTITIES,
+        INCOMPATIBLE_RELEASE,
         CERTIFICATE_EXPIRED
     }
 
@@ -99,6 +100,39 @@ public final class StopRule {
                     "The TLS certificate chain of " + node + " has expired, so it would not start again. Renew its"
                             + " files first; \"murmuration explain\" names the certificate."));
         }
+        if (own != null && !own.entities().needsAnotherRelease()) {
+            reports.values().stream()
+                    .filter(other -> !other.entities().incompatible().isEmpty() && !waitsFor(other, own))
+                    .forEach(other -> blockers.add(incompatibleRelease(other)));
+        }
+        blockers.addAll(quorumBlockers());
+        if (own != null) {
+            blockers.addAll(EntityCheck.blockers(own, reports.values()));
+        }
+        return blockers;
+    }
+
+    /** Holds every other node, whichever groups it has, because the next step of the rollout would fail alike. */
+    private static Blocker incompatibleRelease(NodeReport other) {
+        return new Blocker(
+                other.entities().incompatible().get(0),
+                Reason.INCOMPATIBLE_RELEASE,
+                "The release on " + other.node() + " cannot use the stored data; \"murmuration explain\" says why."
+                        + " First roll " + other.node() + " back, or deploy a release on it that can.");
+    }
+
+    /** Whether the other node cannot stop before one of this node's replicas is back, which may need a restart. */
+    private boolean waitsFor(NodeReport other, NodeReport own) {
+        return new StopRule(other.node(), survey, leaderless)
+                .quorumBlockers().stream()
+                        .filter(blocker -> blocker.reason() == Reason.NO_MAJORITY)
+                        .anyMatch(blocker -> own.replicas().stream()
+                                .anyMatch(replica ->
+                                        replica.group().equals(blocker.group()) && !EntityCheck.serves(own, replica)));
+    }
+
+    private List<Blocker> quorumBlockers() {
+        List<Blocker> blockers = new ArrayList<>();
         Map<String, List<ReplicaReport>> groups = reports.values().stream()
                 .flatMap(report -> report.replicas().stream())
                 .filter(replica -> !isIdle(replica.role()))
@@ -108,9 +142,6 @@ public final class StopRule {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .ifPresent(blockers::add));
-        if (own != null) {
-            blockers.addAll(EntityCheck.blockers(own, reports.values()));
-        }
         return blockers;
     }
 
@@ -166,6 +197,9 @@ public final class StopRule {
                     || (leader != null && !leader.names(node) && !leader.node().equals(node))) {
                 return null;
             }
+            if (isIncompatible(node) && own.voters().stream().allMatch(this::isIncompatible)) {
+                return null; // The replicas may vote, but the group serves nothing.
+            }
             Blocker blocker = leader == null ? withoutLeader() : withLeader(leader);
             if (blocker == null || own.leader() != null || isInContact()) {
                 return blocker;
@@ -198,6 +232,11 @@ public final class StopRule {
                     Reason.NO_ANSWER,
                     "No answer from " + list(silent) + ", which may be running and form the majority. List every node"
                             + " in --url, and check the connections.");
+        }
+
+        private boolean isIncompatible(String member) {
+            NodeReport report = reports.get(member);
+            return report != null && report.entities().incompatible().contains(group);
         }
 
         private boolean isInContact() {
@@ -268,6 +307,8 @@ public final class StopRule {
                 return "does not follow the leader " + leading.node();
             } else if (replica.moving()) {
                 return "has a replica that is moving";
+            } else if (isIncompatible(node) && isIncompatible(voter)) {
+                return null; // It still votes, and one of the two must be rolled back first.
             }
             boolean behind = replica.troubled()
                     || replica.applied() < survey.mustHaveApplied().getOrDefault(replica.id(), 0L)

@@ -1,6 +1,8 @@
 package io.murmuration.actor.status;
 
+import io.murmuration.Finding;
 import io.murmuration.actor.TableView;
+import io.murmuration.core.apply.schema.SchemaFinding;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +19,21 @@ final class TableExplainer {
                 : contents(table)
                         + table.building().stream()
                                 .map(index -> " " + index.sentence())
+                                .collect(Collectors.joining())
+                        + table.schema().stream()
+                                .filter(finding -> kindOf(finding) == null)
+                                .map(finding -> " " + finding.sentence())
                                 .collect(Collectors.joining());
+    }
+
+    /** Returns null for work that needs no operator, which only the summary mentions. */
+    static Finding.@Nullable Kind kindOf(SchemaFinding finding) {
+        return switch (finding.kind()) {
+            case UNDECLARED_DATA -> Finding.Kind.UNDECLARED_DATA;
+            case INDEX_INVALID -> Finding.Kind.INDEX_INVALID;
+            case INDEX_BLOCKED -> Finding.Kind.INDEX_BLOCKED;
+            case PENDING -> null;
+        };
     }
 
     private static String contents(TableView table) {

@@ -103,7 +103,8 @@ final class CallerWaiter extends Waiter {
         }
         left.set(true);
         boolean seen = answered;
-        driver.runUserCode(() -> result.completeExceptionally(seen ? timedOut() : unread()));
+        String cause = driver.incompatibility();
+        driver.runUserCode(() -> result.completeExceptionally(seen ? timedOut() : unread(cause)));
     }
 
     private Exception timedOut() {
@@ -115,7 +116,10 @@ final class CallerWaiter extends Waiter {
                 timeoutMillis));
     }
 
-    private Exception unread() {
+    private Exception unread(String cause) {
+        if (!cause.isEmpty()) {
+            return new NotAppliedException.NoLeader(cause);
+        }
         return new NotAppliedException.NoLeader(String.format(
                 Locale.ROOT,
                 "No member of group %s answered a waiting query within %,d ms, not even once. Retry, or allow more"
@@ -127,9 +131,10 @@ final class CallerWaiter extends Waiter {
     @Override
     protected void refuse(boolean overloaded, String why) {
         left.set(true);
+        String cause = driver.incompatibility();
         driver.runUserCode(() -> result.completeExceptionally(
                 overloaded
                         ? new NotAppliedException.Overloaded(why, driver.retryAfter())
-                        : new NotAppliedException.Closed(why)));
+                        : new NotAppliedException.Closed(cause.isEmpty() ? why : cause)));
     }
 }

@@ -78,6 +78,9 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
 
         /** A request with this deadline is about to be sent to another node. */
         void requesting(long deadline);
+
+        /** Why the deployed release cannot serve, or empty. */
+        String incompatibility();
     }
 
     /** Runs a query's function. */
@@ -393,7 +396,11 @@ public final class WaitDriver implements Port, ClientDriver.Observer {
         return context.budget().charge(cost, settings.pauseMaxNanos(), now);
     }
 
-    // ---- for the waiters; all but runUserCode on any thread
+    // ---- for the waiters; all but the first two on any thread
+
+    String incompatibility() {
+        return host.incompatibility();
+    }
 
     void runUserCode(Runnable task) {
         host.runUserCode(task);

@@ -9,6 +9,7 @@ public final class Diverged extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final long index;
+    private boolean inReplay;
 
     /**
      * Creates the exception.
@@ -19,6 +20,18 @@ public final class Diverged extends RuntimeException {
     Diverged(long index, String message) {
         super(message);
         this.index = index;
+    }
+
+    /** Creates the exception for results that differ from this replica's own before a restart. */
+    static Diverged ofReplay(long index, String message) {
+        Diverged changed = new Diverged(index, message);
+        changed.inReplay = true;
+        return changed;
+    }
+
+    /** Whether a replay has changed, as opposed to the other voters having other results. */
+    public boolean inReplay() {
+        return inReplay;
     }
 
     /** The index at which the divergence was detected. It began at or before this index. */

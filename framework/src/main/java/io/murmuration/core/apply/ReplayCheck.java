@@ -133,7 +133,7 @@ final class ReplayCheck {
             overridden = true;
             return null;
         }
-        return new Diverged(
+        return Diverged.ofReplay(
                 index,
                 "Group " + group + ": replaying entries " + first + " to " + index + " gives other results than when"
                         + " they were first applied. The difference is in " + what + ". A fold has changed without a"

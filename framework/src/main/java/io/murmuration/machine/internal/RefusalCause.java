@@ -28,9 +28,15 @@ public enum RefusalCause {
                     quote(Refusals.INVALID_KEY_BOUND + "has an unpaired surrogate; use valid Unicode."))),
     INDEX_NOT_READY(refused("The index \\S+ is (being|not) built.* " + quote(Refusals.INDEX_NOT_READY))),
     INDEX_MISMATCH(quote(Refusals.INDEX_MISMATCH) + ".*"),
+    INCOMPATIBLE_RELEASE("The release on \\S+ " + quote(Refusals.INCOMPATIBLE_RELEASE) + ".*"),
     NONE_SET_ASIDE(quote(Refusals.NONE_SET_ASIDE)),
     /** Any other failure, including those of the application. */
     OTHER;
+
+    private static final Pattern BROKEN_INDEX = Pattern.compile(
+            refused("(The index \\S+ is (not built correctly|not built, because|being built, but is blocked)|"
+                    + quote(Refusals.INDEX_MISMATCH) + ").*"),
+            Pattern.DOTALL);
 
     private final Pattern pattern;
 
@@ -47,11 +53,16 @@ public enum RefusalCause {
                 .orElse(OTHER);
     }
 
+    /** Whether a read has met an invalid index or a blocked build, so that waiting alone does not help. */
+    public static boolean isOfBrokenIndex(@Nullable String failure) {
+        return failure != null && BROKEN_INDEX.matcher(failure).matches();
+    }
+
     /** Whether this concerns the limit, a bound or the position of a page, which the caller chooses. */
     public boolean isOfRange() {
         return switch (this) {
             case LIMIT_TOO_LOW, MALFORMED_POSITION, FOREIGN_POSITION, INVALID_BOUND -> true;
-            case INDEX_NOT_READY, INDEX_MISMATCH, NONE_SET_ASIDE, OTHER -> false;
+            case INDEX_NOT_READY, INDEX_MISMATCH, INCOMPATIBLE_RELEASE, NONE_SET_ASIDE, OTHER -> false;
         };
     }
 

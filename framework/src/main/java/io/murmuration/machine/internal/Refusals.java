@@ -36,6 +36,9 @@ public final class Refusals {
     /** Begins the report of a stale or missing entry. */
     public static final String INDEX_MISMATCH = "An index does not match its rows:";
 
+    /** Follows "The release on" and a node's name, if its replica cannot continue. */
+    public static final String INCOMPATIBLE_RELEASE = "cannot use the stored data.";
+
     /** The cause of a refusal that is the same on all replicas. */
     private static final class BadInput extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;

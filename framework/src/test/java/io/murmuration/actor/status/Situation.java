@@ -180,7 +180,8 @@ public final class Situation {
                 snapshots,
                 notices,
                 StatusPart.Contacts.NONE,
-                List.of());
+                List.of(),
+                "");
     }
 
     List<String> sentences(Finding.Kind kind) {

@@ -11,8 +11,10 @@ import io.murmuration.actor.TableView;
 import io.murmuration.actor.memory.MemoryView;
 import io.murmuration.actor.table.TableEngine.CacheUse;
 import io.murmuration.core.apply.leader.ManagedView;
+import io.murmuration.core.apply.schema.SchemaFinding;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TableExplainerTest {
@@ -54,6 +56,22 @@ class TableExplainerTest {
                 .endsWith("Its table on disk holds 10,000 entities in 2,000,000 bytes, with 900,000 bytes of files and"
                         + " 4,096 of unwritten changes. This node's cache has served 99 % of 2,000 reads.");
         assertThat(explained(disk(false)).findings()).isEmpty();
+    }
+
+    @Test
+    void findingsAboutTheSchemaLeaveReplicationHealthyAndPendingWorkIsOnlyInTheSummary() {
+        List<SchemaFinding> schema = Stream.of(SchemaFinding.Kind.values())
+                .map(kind -> new SchemaFinding(kind, kind + "."))
+                .toList();
+
+        Explanation explanation =
+                explained(new TableView(false, 1, 200, 0, 0, false, CacheUse.NONE, "", List.of(), schema));
+
+        assertThat(explanation.findings())
+                .map(Finding::kind)
+                .containsExactly(Kind.INDEX_INVALID, Kind.INDEX_BLOCKED, Kind.UNDECLARED_DATA);
+        assertThat(explanation.replicatesWell()).isTrue();
+        assertThat(explanation.summary()).endsWith("200 bytes. PENDING.");
     }
 
     @Test

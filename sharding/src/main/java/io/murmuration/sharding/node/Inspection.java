@@ -2,6 +2,7 @@ package io.murmuration.sharding.node;
 
 import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
+import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.spi.Ancestry;
 
 /**
@@ -17,6 +18,12 @@ record Inspection(Status status, Ancestry ancestry, boolean confirmed) {
 
     boolean isHalted() {
         return status.replicaRole().isHalted();
+    }
+
+    /** Whether it has stopped because this node's release cannot use its data. */
+    boolean isIncompatible() {
+        return status.replicaRole() == ReplicaRole.STOPPED
+                && RefusalCause.of(status.problem()) == RefusalCause.INCOMPATIBLE_RELEASE;
     }
 
     /** Whether it runs a log, so that the status describes its own group. */

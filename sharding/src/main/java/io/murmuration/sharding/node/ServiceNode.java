@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -170,8 +171,13 @@ public final class ServiceNode {
     }
 
     private CompletionStage<Duration> act(PlacementMap map, Map<Integer, Inspection> inspections) {
-        // A starved node would lose each leadership again to its healthy followers.
-        boolean spared = context.groups().isStarved() && !map.needsAsLeader(settings.node());
+        Optional<Inspection> incompatible =
+                inspections.values().stream().filter(Inspection::isIncompatible).findFirst();
+        incompatible.ifPresent(replica -> ready.completeExceptionally(
+                new IllegalStateException(replica.status().problem())));
+        // A starved node would lose each leadership again to its healthy followers, and a stopped replica takes none.
+        boolean spared =
+                (context.groups().isStarved() || incompatible.isPresent()) && !map.needsAsLeader(settings.node());
         Profile profile = new Profile(settings.zone(), host, avoidsLeadership || spared);
         Agent.Round round = agent.round(map, inspections, profile, scheduler.nanos());
         boolean busy = map.header().planning()

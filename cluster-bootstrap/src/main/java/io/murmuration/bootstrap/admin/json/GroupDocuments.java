@@ -71,6 +71,7 @@ public interface GroupDocuments {
             long count,
             long bytes,
             @Nullable List<IndexProgress> building,
+            @Nullable List<Problem> schema,
             @Nullable Long diskBytes,
             @Nullable Long unwrittenBytes,
             @Nullable CacheUse cache) {}
