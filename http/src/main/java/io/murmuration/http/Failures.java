@@ -10,9 +10,11 @@ import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.internal.Refusals;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,9 @@ import org.slf4j.LoggerFactory;
 final class Failures {
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REMINDER_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final String SAME_KEY = " Retry with the same Idempotency-Key.";
+    private static final String INCOMPATIBLE = "The deployed release of the service cannot use its stored data.";
     private static final String SEE_LOG = " The service's log has the cause.";
 
     /** What a problem needs to know of the request's operation. */
@@ -40,6 +44,9 @@ final class Failures {
     private final String group;
     private final AtomicLong lastWarningNanos = new AtomicLong(System.nanoTime() - WARNING_INTERVAL_NANOS);
 
+    /** When each cause that fails all requests alike was last logged. */
+    private final Map<RefusalCause, AtomicLong> lastReminderNanos = new ConcurrentHashMap<>();
+
     Failures(String group) {
         this.group = group;
     }
@@ -50,7 +57,7 @@ final class Failures {
     }
 
     static Problem stopping(Outcome outcome) {
-        return outcome == Outcome.UNKNOWN ? unknown() : retry(Code.UNAVAILABLE, outcome, "This node is stopping.");
+        return outcome == Outcome.UNKNOWN ? unknown("") : retry(Code.UNAVAILABLE, outcome, "This node is stopping.");
     }
 
     static Problem replyLost() {
@@ -85,7 +92,7 @@ final class Failures {
             warn(source, failure);
             return replyLost();
         } else if (failure instanceof OutcomeUnknownException) {
-            return unknown();
+            return unknown(isIncompatible(failure) ? INCOMPATIBLE + " " : "");
         }
         warn(source, failure);
         return Problem.of(Code.FAILED, reached, "The request failed." + SEE_LOG);
@@ -132,8 +139,14 @@ final class Failures {
             long seconds = Math.max(1, (overloaded.retryAfter().toMillis() + 999) / 1000);
             return retry(Code.OVERLOADED, outcome, "The service is overloaded.")
                     .withHeader(Problem.RETRY_AFTER, String.valueOf(seconds));
+        } else if (isIncompatible(failure)) {
+            remind(RefusalCause.INCOMPATIBLE_RELEASE, source, failure);
+            return needsOperator(outcome, INCOMPATIBLE);
+        } else if (RefusalCause.isOfBrokenIndex(failure.getMessage())) {
+            remind(RefusalCause.INDEX_MISMATCH, source, failure);
+            return needsOperator(outcome, "An index that this query needs must be repaired.");
         } else if (cause == RefusalCause.INDEX_NOT_READY) {
-            warn(source, failure);
+            remind(cause, source, failure);
             return retry(Code.UNAVAILABLE, outcome, "An index that this query needs is being built.");
         } else if (cause.isOfRange() && outcome != Outcome.APPLIED) {
             return invalidRange(cause, outcome);
@@ -150,6 +163,19 @@ final class Failures {
             return retry(Code.UNAVAILABLE, outcome, "This node does not serve the request now.");
         }
         return retry(Code.UNAVAILABLE, outcome, "No leader answered in time.");
+    }
+
+    private static boolean isIncompatible(Throwable failure) {
+        return RefusalCause.of(failure.getMessage()) == RefusalCause.INCOMPATIBLE_RELEASE;
+    }
+
+    private static Problem needsOperator(Outcome outcome, String cause) {
+        return outcome == Outcome.APPLIED
+                ? retry(Code.UNAVAILABLE, outcome, cause)
+                : Problem.of(
+                        Code.UNAVAILABLE,
+                        outcome,
+                        cause + " This attempt had no effect. An operator must act; the service's log has the remedy.");
     }
 
     private static Problem invalidRange(RefusalCause cause, Outcome outcome) {
@@ -172,20 +198,33 @@ final class Failures {
                                 : " This attempt had no effect. Retry, on any node."));
     }
 
-    private static Problem unknown() {
+    private static Problem unknown(String cause) {
         return Problem.of(
                 Code.OUTCOME_UNKNOWN,
                 Outcome.UNKNOWN,
-                "The command may have been applied, or may still be." + SAME_KEY
+                cause + "The command may have been applied, or may still be." + SAME_KEY
                         + " Without a key, a retry can apply it twice.");
     }
 
     /** Callers can repeat a request that fails, so this logs once a second at most. */
     private void warn(Source source, Throwable failure) {
-        long last = lastWarningNanos.get();
-        long now = System.nanoTime();
-        if (now - last >= WARNING_INTERVAL_NANOS && lastWarningNanos.compareAndSet(last, now)) {
+        if (isDue(lastWarningNanos, WARNING_INTERVAL_NANOS)) {
             LOG.warn("[{}] an HTTP request failed path=/{}", group, source.name(), failure);
         }
+    }
+
+    /** A lasting cause is also reported by {@code explain}, so this logs it once an hour at most. */
+    private void remind(RefusalCause cause, Source source, Throwable failure) {
+        AtomicLong last = lastReminderNanos.computeIfAbsent(
+                cause, first -> new AtomicLong(System.nanoTime() - REMINDER_INTERVAL_NANOS));
+        if (isDue(last, REMINDER_INTERVAL_NANOS)) {
+            LOG.warn("[{}] HTTP requests fail ({}) path=/{}", group, failure.getMessage(), source.name());
+        }
+    }
+
+    private static boolean isDue(AtomicLong lastNanos, long intervalNanos) {
+        long last = lastNanos.get();
+        long now = System.nanoTime();
+        return now - last >= intervalNanos && lastNanos.compareAndSet(last, now);
     }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.OutcomeUnknownException;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.IndexProgress;
+import io.murmuration.machine.internal.IndexSpec;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +34,34 @@ final class ProblemResponseTest {
     private static ProblemResponse ofFold(String thrown) {
         return ProblemResponse.of(new NotAppliedException.FoldThrew(FOLD + thrown, 17), "/buy")
                 .orElseThrow();
+    }
+
+    @Test
+    void anIncompatibleReleaseIsNamedWithoutItsDetailsAndKeepsTheOutcome() {
+        String cause = "The release on n1 cannot use the stored data. The table secrets is not declared.";
+        for (Exception refusal :
+                List.of(new NotAppliedException.NoLeader(cause), new NotAppliedException.Closed(cause))) {
+            ProblemResponse response = ProblemResponse.of(refusal, "/buy").orElseThrow();
+            assertThat(response.status()).isEqualTo(503);
+            assertThat(response.body())
+                    .contains("cannot use its stored data", "not-applied")
+                    .doesNotContain("No leader", "n1", "secrets");
+        }
+        assertThat(ProblemResponse.of(new OutcomeUnknownException(cause), "/buy")
+                        .orElseThrow()
+                        .body())
+                .contains("cannot use its stored data", "may have been applied");
+    }
+
+    @Test
+    void anInvalidIndexIsNotSaidToBeBeingBuilt() {
+        String mismatch = IndexSpec.mismatch("orders.day", true);
+        for (String refusal : List.of(
+                mismatch,
+                "The index orders.day is not built correctly. " + mismatch + RETRY,
+                "The index orders.day is being built, but is blocked. A value is too long." + RETRY)) {
+            assertThat(ofQuery(QUERY + REFUSED + refusal).body()).contains("must be repaired", "503");
+        }
     }
 
     @Test
