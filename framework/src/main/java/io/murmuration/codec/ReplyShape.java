@@ -1,13 +1,16 @@
 package io.murmuration.codec;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.codec.cbor.Manifest;
+import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.codec.cbor.ReleasedRecords;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.hash.Digest;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The description has one line per type, sorted by name: its kind, its contents and the names they are written
  * under. It consists only of names and version numbers and does not depend on hash order, so all processes that run the
- * same classes get the same hash. JDK types and types with a custom serializer are opaque, so their contents are not
- * described recursively.
+ * same classes get the same hash, unless their JDKs may print a number in them differently. JDK types and types with a
+ * custom serializer are opaque, so their contents are not described recursively.
  */
 final class ReplyShape {
     /**
@@ -43,11 +47,18 @@ final class ReplyShape {
     /** Bounds the walk of a recursive type whose type arguments grow at each level. */
     private static final int TYPES_MAX = 10_000;
 
+    /** Earlier releases compare the text of their JDK. */
+    private static final String FLOAT_KEYS = "floats as keys have their shortest text\n";
+
+    /** A custom serializer may print a number, and JDKs print this one differently from 19 on. */
+    private static final String PRINTED_FLOATS = "floats as text are like " + Double.valueOf("2e23") + "\n";
+
     private final CborSerializer cbor;
     private final ObjectMapper mapper;
     private final TypeFactory factory;
     private final GroupTypes types;
     private final NavigableMap<String, String> lines = new TreeMap<>();
+    private final Set<String> floatNotes = new TreeSet<>();
 
     ReplyShape(CborSerializer cbor, GroupTypes types) {
         this(cbor, types, types.replies());
@@ -79,13 +90,21 @@ final class ReplyShape {
                 stored.put(cbor.aliases().storedIn(name), cbor.aliases().storedIn(what)));
         stored.forEach(
                 (name, what) -> words.append(name).append(": ").append(what).append('\n'));
+        floatNotes.forEach(words::append);
         return words.toString();
+    }
+
+    private void noteFloats(JavaType type, String note) {
+        if (ReachableClasses.includeFloats(type)) {
+            floatNotes.add(note);
+        }
     }
 
     /** Describes a top-level reply type. As in {@link GroupTypes}, a sealed type is described member by member. */
     private void reply(JavaType type) {
         if (types.bound().containsKey(type)) {
             lines.put("reply " + type.toCanonical(), "of another serializer");
+            noteFloats(type, PRINTED_FLOATS);
         } else if (type.containedTypeCount() == 0 && SealedTypes.isFamily(type.getRawClass())) {
             for (Class<?> member : SealedTypes.members(type.getRawClass())) {
                 if (member.equals(type.getRawClass())) {
@@ -122,6 +141,9 @@ final class ReplyShape {
         if (type.isContainerType() || type.isReferenceType()) {
             if (type.getKeyType() != null) {
                 held.add(type.getKeyType());
+                noteFloats(
+                        type.getKeyType(),
+                        type.getKeyType().isTypeOrSubTypeOf(Number.class) ? FLOAT_KEYS : PRINTED_FLOATS);
             }
             if (type.getContentType() != null) {
                 held.add(type.getContentType());
@@ -153,6 +175,10 @@ final class ReplyShape {
     /** Lists both declared and written components, because annotations can rename, move or omit one. */
     private String contents(JavaType type, List<JavaType> held) {
         BeanSerializerBase bean = bean(type);
+        // The description does not show how these are written.
+        if (type.isAbstract() ? !type.getRawClass().isSealed() : bean == null) {
+            noteFloats(type, PRINTED_FLOATS);
+        }
         if (bean == null) {
             return "written by a serializer of its own, fields " + fields(type.getRawClass());
         }
@@ -160,6 +186,9 @@ final class ReplyShape {
         bean.properties().forEachRemaining(each -> {
             written.add(each.getName() + " " + each.getType().toCanonical());
             held.add(each.getType());
+            if (each.getAnnotation(JsonFormat.class) != null || each.getAnnotation(JsonSerialize.class) != null) {
+                noteFloats(each.getType(), PRINTED_FLOATS);
+            }
         });
         return type.getRawClass().isRecord()
                 ? "record " + components(type.getRawClass()) + ", written " + written

@@ -78,7 +78,7 @@ public final class CborMapping {
         ObjectWriter writer = tagged.writerFor(type);
         for (WriteMode mode : WriteMode.values()) {
             // Only replies need the sorting writer, so it resolves its serializers on first use.
-            ObjectWriter base = mode == WriteMode.CANONICAL
+            ObjectWriter base = mode.isCanonical()
                     ? sorting.writer()
                             .without(SerializationFeature.EAGER_SERIALIZER_FETCH)
                             .forType(type)
@@ -124,9 +124,9 @@ public final class CborMapping {
         return asWritten ? written : writeExactly(value, WriteMode.CANONICAL);
     }
 
-    /** Like {@link #canonical}, but also independent of the mode in which the value was written. */
+    /** Like {@link #canonical}, for a fingerprint. It is independent of the mode in which the value was written. */
     public byte[] canonicalInAnyMode(Object value, byte[] written) throws IOException {
-        return plainWriter != null ? written : writeExactly(value, WriteMode.CANONICAL);
+        return plainWriter != null ? written : writeExactly(value, WriteMode.FINGERPRINT);
     }
 
     /** Writes in {@link WriteMode#BASE} or {@link WriteMode#TAGGED}, the latter with escapes if it needs them. */

@@ -68,7 +68,7 @@ final class ContainerWriter extends ContainerSerializer<Object> implements Conte
             return;
         }
         boolean pairs = value instanceof Map<?, ?> map && (!textKeys || (mode.escapes() && hasIrregularKey(map)));
-        if (mode != WriteMode.CANONICAL) {
+        if (!mode.isCanonical()) {
             int tag = ContainerKind.tagOf(value);
             // Every map and set has a tag, so a reply has the same size on replicas that hold them in other classes.
             if (tag != ContainerKind.LIST.tag()) {

@@ -28,6 +28,20 @@ public final class ConversionTracker {
     /** The description of the first conversion, by the name of its field. */
     private final Map<String, String> byField = new LinkedHashMap<>();
 
+    /** The texts that another JDK has stored for numbers, by those that this JDK writes. */
+    private final Map<String, String> storedTexts = new HashMap<>();
+
+    /** Makes two texts of one number match. */
+    static void equate(DeserializationContext context, String stored, String written) {
+        if (context.getAttribute(ConversionTracker.class) instanceof ConversionTracker conversions) {
+            conversions.storedTexts.put(written, stored);
+        }
+    }
+
+    private String asStored(String text) {
+        return storedTexts.getOrDefault(text, text);
+    }
+
     static void report(JsonParser in, DeserializationContext context, String stored, String declared) {
         if (context.getAttribute(ConversionTracker.class) instanceof ConversionTracker conversions) {
             String field = conversions.byField.size() < FIELDS_MAX ? fieldOf(in) : OTHER_FIELDS;
@@ -56,14 +70,14 @@ public final class ConversionTracker {
     public Map<String, Long> checksums(JsonParser in) throws IOException {
         Map<String, Long> sums = new HashMap<>();
         for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-            String field = token.isScalarValue() || token == JsonToken.FIELD_NAME ? fieldOf(in) : null;
+            String field = token.isScalarValue() || token == JsonToken.FIELD_NAME ? storedFieldOf(in) : null;
             if (field != null && (byField.containsKey(field) || byField.containsKey(OTHER_FIELDS))) {
                 // A float and a double may have the same text.
                 int value = token == JsonToken.VALUE_EMBEDDED_OBJECT
                         ? Arrays.hashCode(in.getBinaryValue())
                         : token == JsonToken.VALUE_NUMBER_FLOAT
                                 ? in.getNumberValue().hashCode()
-                                : in.getText().hashCode();
+                                : asStored(in.getText()).hashCode();
                 long mixed = ((long) token.id() << Integer.SIZE | Integer.toUnsignedLong(value)) * 0x9E3779B97F4A7C15L;
                 sums.merge(byField.containsKey(field) ? field : OTHER_FIELDS, mixed ^ mixed >>> 29, Long::sum);
             }
@@ -79,6 +93,11 @@ public final class ConversionTracker {
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(null);
+    }
+
+    private String storedFieldOf(JsonParser in) {
+        String field = fieldOf(in);
+        return byField.containsKey(field) ? field : asStored(field);
     }
 
     private static String fieldOf(JsonParser in) {

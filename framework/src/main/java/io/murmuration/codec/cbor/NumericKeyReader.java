@@ -19,7 +19,9 @@ final class NumericKeyReader extends KeyDeserializer {
     @Override
     public Object deserializeKey(String stored, DeserializationContext context) throws IOException {
         Object key = standard.deserializeKey(stored, context);
-        if (key instanceof Number number && !isUnchanged(stored, number)) {
+        if (FloatText.isOfAnotherJdk(stored, key)) {
+            ConversionTracker.equate(context, stored, key.toString());
+        } else if (key instanceof Number number && !isUnchanged(stored, number)) {
             ConversionTracker.reportKey(
                     context, stored, "the type " + key.getClass().getSimpleName());
         }

@@ -28,12 +28,22 @@ public final class ReachableClasses {
 
     /** The classes outside the JDK, including the type's own. */
     public static Set<Class<?>> from(JavaType type) {
+        return walk(type).found;
+    }
+
+    /** Whether a value of the type may contain a float or a double. */
+    public static boolean includeFloats(JavaType type) {
+        Set<Class<?>> floats = Set.of(float.class, double.class, Float.class, Double.class);
+        return walk(type).visited.stream().map(JavaType::getRawClass).anyMatch(floats::contains);
+    }
+
+    private static ReachableClasses walk(JavaType type) {
         ReachableClasses walk = new ReachableClasses();
         walk.visit(type);
         while (!walk.unexplored.isEmpty()) {
             walk.explore(walk.unexplored.remove());
         }
-        return walk.found;
+        return walk;
     }
 
     private void visit(JavaType type) {

@@ -140,7 +140,12 @@ final class ScalarReader extends DelegatingDeserializer {
                 return text.charAt(0);
             }
         }
-        return super.deserialize(in, context);
+        String stored = type != String.class && in.hasToken(JsonToken.VALUE_STRING) ? in.getText() : null;
+        Object value = super.deserialize(in, context);
+        if (stored != null && FloatText.isOfAnotherJdk(stored, value)) {
+            ConversionTracker.equate(context, stored, value.toString());
+        }
+        return value;
     }
 
     private JsonParser checkingElements(JsonParser in, DeserializationContext context) {

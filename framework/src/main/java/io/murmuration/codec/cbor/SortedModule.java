@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.Version;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.Module;
@@ -63,6 +64,22 @@ public final class SortedModule extends Module {
                 BeanDescription description,
                 JsonSerializer<?> serializer) {
             return List.class.isAssignableFrom(type.getRawClass()) ? serializer : new Sorted(serializer);
+        }
+
+        @Override
+        public JsonSerializer<?> modifyKeySerializer(
+                SerializationConfig config, JavaType type, BeanDescription description, JsonSerializer<?> serializer) {
+            boolean floating = type.hasRawClass(Double.class) || type.hasRawClass(Float.class);
+            return floating && TaggedValues.isJacksons(serializer) ? new FloatKey() : serializer;
+        }
+    }
+
+    /** Lets members on different JDKs compare their results. */
+    private static final class FloatKey extends JsonSerializer<Number> {
+        @Override
+        public void serialize(Number key, JsonGenerator out, SerializerProvider provider) throws IOException {
+            out.writeFieldName(
+                    WriteMode.of(provider) == WriteMode.CANONICAL ? FloatText.shortest(key) : key.toString());
         }
     }
 

@@ -11,13 +11,19 @@ public enum WriteMode {
     /** As {@link #TAGGED}, and also writes unpaired surrogates and null keys, at the cost of looking for them. */
     ESCAPED,
     /** As {@link #ESCAPED}, but without the classes of collections, which may differ between replicas. */
-    CANONICAL;
+    CANONICAL,
+    /** As {@link #CANONICAL}, but with this JDK's {@link FloatText}, which stored fingerprints include. */
+    FINGERPRINT;
 
     static WriteMode of(SerializerProvider provider) {
         return provider.getAttribute(WriteMode.class) instanceof WriteMode mode ? mode : BASE;
     }
 
     public boolean escapes() {
-        return this == ESCAPED || this == CANONICAL;
+        return this == ESCAPED || isCanonical();
+    }
+
+    public boolean isCanonical() {
+        return this == CANONICAL || this == FINGERPRINT;
     }
 }
