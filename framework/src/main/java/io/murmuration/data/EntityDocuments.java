@@ -42,6 +42,7 @@ public final class EntityDocuments {
     private static final int VALUE_BYTES_MAX = 1 << 20;
 
     private final AppliedState<?> state;
+    private final Codec codec;
     private final ValueJson values;
     private final Cells cells;
     private final Kinds kinds;
@@ -53,6 +54,7 @@ public final class EntityDocuments {
     public EntityDocuments(AppliedState<?> state, Codec codec, int bytesMax) {
         EntityState<?> entities = Objects.requireNonNull(EntityState.in(state.state()), "The group has no entities.");
         this.state = state;
+        this.codec = codec;
         this.values = ValueJson.of(codec);
         this.cells = (Cells) entities.table();
         this.kinds = Kinds.of(entities.schema());
@@ -127,7 +129,7 @@ public final class EntityDocuments {
                 "next",
                 more ? last.path("table").asText() + "/" + last.path("row").asText() : null);
         List<String> incomplete = new ArrayList<>();
-        if (timers(TimerKey.prefix(query.kind(), query.key()))) {
+        if (timers(query)) {
             incomplete.add("timers");
         }
         if (pending(entity.key())) {
@@ -144,23 +146,51 @@ public final class EntityDocuments {
         incomplete.forEach(document.putArray("incomplete")::add);
     }
 
-    private boolean timers(String prefix) {
+    /** Returns whether the list may be incomplete. */
+    private boolean timers(EntityQuery query) {
         ArrayNode items = newList("timers");
-        Predicate<ManagedState.Timer> adding = timer -> add(
+        String prefix = TimerKey.prefix(query.kind(), query.key());
+        boolean more = scanTimers(
+                prefix, timer -> addTimer(items, shortened(timer.key().substring(prefix.length())), timer));
+        return keptResults(query, items) || more;
+    }
+
+    /** The timer of a result is named after its effect, so only its command tells the entity. */
+    private boolean keptResults(EntityQuery query, ArrayNode items) {
+        int[] left = {OTHERS_MAX};
+        boolean[] unknown = {false};
+        boolean more = scanTimers(ManagedState.Timer.RESULT, timer -> {
+            boolean own = false;
+            try {
+                Object command = codec.decode(timer.command());
+                Kind kind = kinds.ofCommand(command);
+                own = kind != null
+                        && kind.name().equals(query.kind())
+                        && query.key().equals(kinds.apply(command));
+            } catch (Exception | StackOverflowError | AssertionError | LinkageError unreadable) {
+                unknown[0] = true;
+            }
+            return own ? addTimer(items, ManagedState.Timer.idOf(timer.key()), timer) : left[0]-- > 0;
+        });
+        return more || unknown[0];
+    }
+
+    private boolean addTimer(ArrayNode items, String name, ManagedState.Timer timer) {
+        String held = timer.hold() instanceof ManagedState.Parked ? "parked" : "set aside";
+        return add(
                 items,
                 Integer.MAX_VALUE,
                 item -> withValue(
-                        item.put("name", shortened(timer.key().substring(prefix.length())))
+                        item.put("name", name)
                                 .put(
                                         "dueInMillis",
                                         timer.dueMillis() - state.time().elapsedMillis())
-                                .put(
-                                        "state",
-                                        timer.hold() == null
-                                                ? "scheduled"
-                                                : timer.hold() instanceof ManagedState.Parked ? "parked" : "set aside"),
+                                .put("state", timer.hold() == null ? "scheduled" : held),
                         timer.command(),
                         VALUE_BYTES_MAX));
+    }
+
+    private boolean scanTimers(String prefix, Predicate<ManagedState.Timer> adding) {
         return state.managed().timers instanceof RowTimers rows
                 ? rows.scanPrefix(prefix, OTHERS_MAX, adding)
                 : !state.managed().timers.copy().stream()
