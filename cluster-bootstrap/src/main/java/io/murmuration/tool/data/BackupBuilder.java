@@ -196,7 +196,9 @@ final class BackupBuilder implements Item.Sink, Closeable {
             return awaited.owner().key();
         } else if (item instanceof Item.Key key && key.owner() != null) {
             return key.owner().key();
-        } else if (item instanceof Item.Timer timer && timer.key().startsWith(ManagedState.Timer.RESULT)) {
+        } else if (item instanceof Item.Timer timer
+                && (timer.key().startsWith(ManagedState.Timer.RESULT)
+                        || timer.key().startsWith(ManagedState.Timer.VERSION))) {
             return reshards ? entityOfResult(timer) : null;
         } else if (item instanceof Item.Timer timer) {
             TimerKey parts = TimerKey.of(timer.key());
@@ -214,7 +216,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         return null;
     }
 
-    /** Its key may be why the result was set aside. */
+    /** Its key may be why the result or upgrade command was set aside. */
     private String entityOfResult(Item.Timer timer) {
         String problem = "its key is invalid";
         try {

@@ -183,15 +183,16 @@ final class DataMoveTest extends DataFiles {
         }
     }
 
-    @Test
-    void aResultWithoutAnEntityIsNotResharded() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"//result/q/1", "//version/1"})
+    void keptWorkWithoutAnEntityIsNotResharded(String timer) throws IOException {
         FoldedService service = new FoldedService(APPLICATION, layout(0), new Random(1));
         service.ask(0, null, new Purses.Refund("ann"));
-        service.shards.get(0).managed().timers.schedule("//result/q/1", 0, service.codec.encode(new Purses.Refund("")));
+        service.shards.get(0).managed().timers.schedule(timer, 0, service.codec.encode(new Purses.Refund("")));
         Path backup = service.backUp(next());
 
         assertThatThrownBy(() -> move(APPLICATION, backup, layout(2), false))
-                .hasMessageContainingAll("//result/q/1", "its key is invalid");
+                .hasMessageContainingAll(timer, "its key is invalid");
     }
 
     private static EntityState<?> entities(FoldedService service, String key) {

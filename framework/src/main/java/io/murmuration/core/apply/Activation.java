@@ -1,8 +1,10 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.machine.Action;
+import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityRefused;
@@ -64,8 +66,7 @@ final class Activation {
         try {
             Change change =
                     state.evaluator().evaluate(next, upgrade, state.foldRules().withoutRows());
-            if (rules.allowsEvents()
-                    || change.actions().stream().noneMatch(each -> each.action() instanceof Action.Publish)) {
+            if (!needsAdmission(change, rules)) {
                 return change;
             }
         } catch (FoldFailed failure) {
@@ -77,7 +78,15 @@ final class Activation {
             }
         }
         ManagedTables managed = state.managed();
-        managed.timers.schedule("//version/" + managed.version, next.time().elapsedMillis(), upgrade);
+        managed.timers.schedule(
+                ManagedState.Timer.VERSION + managed.version, next.time().elapsedMillis(), upgrade);
         return null;
+    }
+
+    /** The leader sets such a migration aside, and reports it. */
+    private static boolean needsAdmission(Change change, LevelRules rules) {
+        return (rules.keepsWork() && InvalidKeys.isRefusal(change.fold().result()))
+                || (!rules.allowsEvents()
+                        && change.actions().stream().anyMatch(each -> each.action() instanceof Action.Publish));
     }
 }

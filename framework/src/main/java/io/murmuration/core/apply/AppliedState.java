@@ -231,6 +231,7 @@ public final class AppliedState<S> {
         history.restart(applied.index());
         rows.restored();
         managed = new ManagedTables(image.managed(), rows);
+        managed.retriedUntilMillis = time.elapsedMillis();
         history.version(managed.version);
         Sessions.Bounds bounds = blueprint.settings().sessions();
         sessions = new Sessions(bounds, image.sessions(), image.time().elapsedMillis());

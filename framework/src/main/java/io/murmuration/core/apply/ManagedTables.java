@@ -37,6 +37,12 @@ public final class ManagedTables {
     public IdempotencyKeys keys;
     public int version;
 
+    /**
+     * No timer that is due after this elapsed time has been retried. It is not replicated, so after a snapshot is
+     * loaded, it is that snapshot's time. Only the leader's admission may use it.
+     */
+    public long retriedUntilMillis = Long.MIN_VALUE;
+
     /** On the leader, receives the name of each effect key whose parked timers may be able to fire. */
     @Nullable
     public Consumer<String> mayResume;

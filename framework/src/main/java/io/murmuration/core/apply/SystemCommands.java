@@ -20,9 +20,9 @@ final class SystemCommands {
             case PROJECTION -> projection(intervention.target(), state, next);
             case PURGE -> state.expiry().purge(now);
             case REBUILD_INDEX -> SchemaEntries.rebuild(intervention.target(), state, next.index());
-            case RETRY_TIMER -> timer(intervention.target(), false, tables.timers);
-            case DISCARD_TIMER -> timer(intervention.target(), true, tables.timers);
-            case RETRY_TIMERS -> retryAll(tables.timers);
+            case RETRY_TIMER -> timer(intervention.target(), false, tables);
+            case DISCARD_TIMER -> timer(intervention.target(), true, tables);
+            case RETRY_TIMERS -> retryAll(tables, now);
             case RETRY_EFFECT -> effect(intervention.target(), false, tables, now);
             case DISCARD_EFFECT -> effect(intervention.target(), true, tables, now);
         };
@@ -48,7 +48,8 @@ final class SystemCommands {
                                 next.time().elapsedMillis());
     }
 
-    private static Reply timer(String name, boolean discard, Timers timers) {
+    private static Reply timer(String name, boolean discard, ManagedTables tables) {
+        Timers timers = tables.timers;
         ManagedState.Timer timer = timers.named(name);
         if (timer == null) {
             return new Reply.Declined("No timer with this id is pending. It may have fired or been cancelled.");
@@ -62,6 +63,7 @@ final class SystemCommands {
             timers.cancel(timer.key());
         } else if (timer.hold() instanceof ManagedState.SetAside) {
             timers.hold(timer, null);
+            tables.retriedUntilMillis = Math.max(tables.retriedUntilMillis, timer.dueMillis());
         } else if (timer.hold() instanceof ManagedState.Parked parked
                 && ManagedState.Parked.causeOf(parked.queue()) != null) {
             return new Reply.Declined("The timer is parked. It fires when what it waits for is available.");
@@ -74,11 +76,12 @@ final class SystemCommands {
         return Reply.Replied.VOID;
     }
 
-    private static Reply retryAll(Timers timers) {
-        if (timers.setAsideCount() == 0) {
+    private static Reply retryAll(ManagedTables tables, LogTime now) {
+        if (tables.timers.setAsideCount() == 0) {
             return new Reply.Declined(Refusals.NONE_SET_ASIDE);
         }
-        timers.retryAll();
+        tables.timers.retryAll();
+        tables.retriedUntilMillis = now.elapsedMillis();
         return Reply.Replied.VOID;
     }
 

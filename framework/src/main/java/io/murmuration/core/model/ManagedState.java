@@ -105,6 +105,9 @@ public record ManagedState(
         /** Begins the key of a timer that holds the result of an effect, and is stored. */
         public static final String RESULT = "//result/";
 
+        /** Begins the key of a timer that holds the upgrade command of a machine version, and is stored. */
+        public static final String VERSION = "//version/";
+
         /** Creates a timer that fires when it is due. */
         public Timer(String key, long dueMillis, long sequence, Encoded command) {
             this(key, dueMillis, sequence, command, null);

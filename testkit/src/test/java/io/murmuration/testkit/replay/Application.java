@@ -80,6 +80,9 @@ final class Application {
     /** An instruction that folds skip, as a release with a fix would. */
     String removed = "";
 
+    /** Replaces the upgrade command of every version, unless it is null. */
+    Do upgrade;
+
     private final Set<Trait> traits;
     private final ShardedGroup<?> service;
 
@@ -207,6 +210,9 @@ final class Application {
     }
 
     private Command<?> migration(int from, int to) {
+        if (upgrade != null) {
+            return upgrade;
+        }
         String program = MIGRATIONS.get(to - 1);
         return program.isEmpty() ? null : new Do(has(Trait.TWO_SHARDS) ? keyIn(1) : "from" + from, program);
     }

@@ -2,17 +2,23 @@ package io.murmuration.testkit.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.testkit.replay.Application.Trait;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Timers and results that are set aside or parked hold up nothing else, and cost little while they wait. */
 @Tag("extended")
@@ -88,6 +94,74 @@ final class KeptWorkTest {
         leader.intervene(SystemCommand.Kind.DISCARD_TIMER, leader.firstTimer());
         leader.run("b", "emit q > throw");
         assertThat(leader.replica.pending().timers()).as("with room for one").hasSameSizeAs(kept);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ENTITIES, RETRY_TIMER", "ENTITIES, RETRY_TIMERS", "MUTABLE, RETRY_TIMER", "MUTABLE, RETRY_TIMERS"})
+    void pastTheBoundARetriedTimerIsKeptAndANewOneIsDropped(Trait state, SystemCommand.Kind retry) {
+        LeaderScript leader = leader(state);
+        IntStream.range(0, 20).forEach(each -> leader.run("b", "timer t" + each + " 0 > throw"));
+        List<ManagedState.Timer> kept = leader.replica.pending().timers();
+        leader.run("b", "timer new 10 > throw", "timer newer 10 > throw");
+        leader.fillHeap(0);
+
+        leader.intervene(retry, retry == SystemCommand.Kind.RETRY_TIMER ? leader.firstTimer() : "");
+        leader.pass(10);
+
+        assertThat(leader.replica.pending().timers()).hasSize(20).isEqualTo(kept);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theNextLeaderKeepsTimersThatItsPredecessorHasRetried(boolean fromSnapshot) {
+        LeaderScript leader = leader(Trait.ENTITIES);
+        LeaderScript other = leader(Trait.ENTITIES);
+        for (LeaderScript member : List.of(leader, other)) {
+            IntStream.range(0, 20).forEach(each -> member.run("b", "timer t" + each + " 5 > add 1, throw"));
+            member.pass(10);
+            member.replica.tell(new MachineMessage.Leads(0));
+        }
+        leader.fillHeap(0);
+        Payload retry = leader.proposed(new SystemCommand(SystemCommand.Kind.RETRY_TIMERS, "").encoded());
+        if (fromSnapshot) {
+            other.append(retry);
+            leader.log.entries.add(other.log.entries.get(leader.log.entries.size()));
+            leader.replica.install(other.replica.snapshot());
+        } else {
+            leader.append(retry);
+        }
+        assertThat(leader.replica.pending().timers()).allMatch(timer -> timer.hold() == null);
+
+        leader.elect();
+        leader.application.removed = "throw";
+        leader.intervene(SystemCommand.Kind.RETRY_TIMERS, "");
+
+        assertThat(leader.valueOf("b")).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ENTITIES, ''", "ENTITIES, b", "SHARD, ''"})
+    void anUpgradeCommandWithAnInvalidKeyIsSetAside(Trait trait, String key) {
+        LeaderScript leader = new LeaderScript(
+                new Application(EnumSet.of(Trait.ENTITIES, trait)), FeatureLevel.CHECKED_REPLAY, false);
+        leader.application.upgrade = new Programs.Do(key, "send , add 1");
+        leader.activate(FeatureLevel.CHECKED_REPLAY, 1);
+        assertThat(leader.replica.pending().timers()).as("at a released level").isEmpty();
+
+        leader.activate(FeatureLevel.KEPT_WORK, 2);
+
+        String why = key.isEmpty() ? InvalidKeys.OF_ENTITY : InvalidKeys.OF_RECEIVER;
+        assertThat(leader.replica.pending().timers())
+                .singleElement()
+                .satisfies(timer ->
+                        assertThat(((ManagedState.SetAside) timer.hold()).why()).contains(why, "Discard this timer"));
+        assertThat(leader.warnings()).anyMatch(line -> line.contains(why));
+
+        leader.intervene(SystemCommand.Kind.DISCARD_TIMER, "//version/2");
+        leader.application.upgrade = new Programs.Do("b", "add 1");
+        leader.activate(FeatureLevel.KEPT_WORK, 3);
+        assertThat(leader.replica.pending().timers()).isEmpty();
+        assertThat(leader.valueOf("b")).isEqualTo(1);
     }
 
     @Test

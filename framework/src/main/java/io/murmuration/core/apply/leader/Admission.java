@@ -69,7 +69,7 @@ final class Admission {
     @Nullable
     Refusal check(PreparedEntry next, Change change) {
         boolean proposed = next.payload() instanceof Payload.Proposed;
-        Refusal refusal = proposed ? growth.checkCommand(state, next.keyed(), change) : checkResult(change);
+        Refusal refusal = proposed ? growth.checkCommand(state, next.keyed(), change) : checkResult(next, change);
         // A timer that cannot be set aside would be lost.
         if (refusal == null && (next.timer() == null || state.rules().holdsTimers())) {
             refusal = checkSent(change);
@@ -97,11 +97,15 @@ final class Admission {
     }
 
     /** No caller would learn that the framework has rejected the command. */
-    private @Nullable Refusal checkResult(Change change) {
+    private @Nullable Refusal checkResult(PreparedEntry next, Change change) {
         if (!state.rules().keepsWork() || !InvalidKeys.isRefusal(change.fold().result())) {
             return null;
         }
         String why = Objects.requireNonNull(change.fold().result().reason());
+        if (next.timer() != null && next.timer().key().startsWith(ManagedState.Timer.VERSION)) {
+            why += " An upgrade command is replayed, so do not change it. Discard this timer, and repeat the command"
+                    + " with a valid key in the next machine version.";
+        }
         return new Refusal(FailureCause.INVALID_KEY, why, change.command().manifest(), Refusals.of(why), "");
     }
 
@@ -167,14 +171,15 @@ final class Admission {
 
     RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {
         RefusalOutcome outcome = refusal.cause().outcomeFor(Origin.of(next, sent, blueprint.codec()), state.rules());
-        boolean bounded =
-                outcome == RefusalOutcome.SET_ASIDE && refusal.cause().isBounded() && !isOfFramework(next.timer());
+        boolean bounded = outcome == RefusalOutcome.SET_ASIDE && refusal.cause().isBounded() && !mustKeep(next.timer());
         return bounded && !growth.maySetAside(state) ? RefusalOutcome.DROPPED : outcome;
     }
 
-    /** Such a timer is a result that was already kept, a migration or maintenance, so it is never dropped. */
-    private boolean isOfFramework(ManagedState.@Nullable Timer timer) {
+    /** Whether a timer may have been set aside before, or is a migration or maintenance. */
+    private boolean mustKeep(ManagedState.@Nullable Timer timer) {
+        String ofFramework = blueprint.machine().options().entities() ? "//" : ManagedState.Timer.RESULT;
         return timer != null
-                && timer.key().startsWith(blueprint.machine().options().entities() ? "//" : ManagedState.Timer.RESULT);
+                && (timer.dueMillis() <= state.managed().retriedUntilMillis
+                        || timer.key().startsWith(ofFramework));
     }
 }

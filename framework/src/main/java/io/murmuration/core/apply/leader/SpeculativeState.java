@@ -41,6 +41,7 @@ final class SpeculativeState {
         this.state = copy;
         this.mutable = mutable;
         this.committed = committed;
+        copy.managed().retriedUntilMillis = committed.managed().retriedUntilMillis;
         // It answers no caller, so it need not recognize a retry by its contents.
         this.applier = new EntryApplier(copy, command -> 0);
         this.growth = new GrowthCheck(room, copy.blueprint().machine().options());
