@@ -92,14 +92,16 @@ enum BuiltInMachine {
     }
 
     private SimulatedCluster<?> clusterOf(Shelves shelves) {
+        var releases = shelves.releases();
         var cluster = isSharded()
                 ? SimulatedCluster.of(shelves.service()).keyed(Wallets::key)
-                : SimulatedCluster.of(shelves.release(0))
-                        .upgradingTo(shelves.release(1))
-                        .upgradingTo(shelves.release(2))
-                        .keyed(Jobs::key);
+                : SimulatedCluster.of(releases.get(0)).keyed(Jobs::key);
+        for (int at = 1; at < releases.size() && !isSharded(); at++) {
+            cluster = cluster.upgradingTo(releases.get(at));
+        }
         return cluster.always("the rows are those of the model", Shelves::rowsMatch)
                 .always("each request gets its own answer once", Shelves::answersMatch)
+                .always("only a changed function invalidates an index", shelves::invalidatesOnlyChanges)
                 .withoutEncoding();
     }
 }

@@ -132,10 +132,8 @@ public final class SimulatorTrial implements Trial {
                     .run(shelves);
         } else {
             runGroup(
-                    SimulatedCluster.of(shelves.release(0))
-                            .upgradingTo(shelves.release(1))
-                            .upgradingTo(shelves.release(2))
-                            .keyed(Jobs::key)
+                    mixing(shelves.releases())
+                            .always("only a changed function invalidates an index", shelves::invalidatesOnlyChanges)
                             .always("the rows are those of the model", Shelves::rowsMatch)
                             .always("each request gets its own answer once", Shelves::answersMatch),
                     seed,
@@ -175,12 +173,16 @@ public final class SimulatorTrial implements Trial {
                 .run(bank);
     }
 
-    private static SimulatedCluster<?> jobs(Jobs jobs) {
-        List<StateMachine<Long>> releases = jobs.releases();
-        SimulatedCluster<Long> cluster = SimulatedCluster.of(releases.get(0)).keyed(Jobs::key);
-        for (StateMachine<Long> release : releases.subList(1, releases.size())) {
+    private static <S> SimulatedCluster<S> mixing(List<StateMachine<S>> releases) {
+        SimulatedCluster<S> cluster = SimulatedCluster.of(releases.get(0)).keyed(Jobs::key);
+        for (StateMachine<S> release : releases.subList(1, releases.size())) {
             cluster = cluster.upgradingTo(release);
         }
+        return cluster;
+    }
+
+    private static SimulatedCluster<?> jobs(Jobs jobs) {
+        SimulatedCluster<Long> cluster = mixing(jobs.releases());
         return jobs.emits() ? cluster.handling(Jobs.Mail.class, jobs.handler()) : cluster;
     }
 }

@@ -22,6 +22,7 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.Refusals;
@@ -33,6 +34,7 @@ import io.murmuration.testkit.sim.check.ManagedModel.Timer;
 import io.murmuration.testkit.sim.check.ManagedTally.Counted;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.Redeployment;
+import io.murmuration.testkit.sim.model.RuledCells;
 import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.EventFormatter;
@@ -533,7 +535,8 @@ final class ManagedLog {
         StateMachine<?> release = group.lastRelease();
         Command<?> command = Objects.requireNonNull(release.options().upgrade()).command(model.version, version);
         Meta meta = time.meta(entry.index(), entry.term(), id, version);
-        if (command == null || !throwsIn(release, WithoutRows.of(state), command, meta)) {
+        if (command == null
+                || !throwsIn(release, RuledCells.of(state, FoldRules.LATEST.withoutRows()), command, meta)) {
             return false;
         }
         model.schedule(new Timer("//version/" + version, time.elapsedMillis(), command));
@@ -601,7 +604,8 @@ final class ManagedLog {
 
     private boolean throwsInAny(Entry entry, Command<?> command) {
         Meta meta = time.meta(entry.index(), entry.term(), id, model.version);
-        return group.releases().stream().anyMatch(release -> throwsIn(release, state, command, meta));
+        Object before = group.hasRows() ? RuledCells.of(state, new FoldRules(true, true, keepsWork())) : state;
+        return group.releases().stream().anyMatch(release -> throwsIn(release, before, command, meta));
     }
 
     private void requireThrows(Entry entry, Command<?> command) {

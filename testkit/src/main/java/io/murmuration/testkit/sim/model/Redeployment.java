@@ -10,6 +10,12 @@ import java.util.function.BooleanSupplier;
  * changed its type.
  */
 public record Redeployment(SimCodec shared, int release) implements Codec {
+    /**
+     * The initial entity of a machine whose releases differ only in their indices and versions, and whose folds also
+     * work at feature level 6.
+     */
+    public interface SameFolds {}
+
     /** A command whose type differs between releases. */
     public interface Changing {
         /** Whether the release's constructor accepts this value. */

@@ -80,6 +80,11 @@ public record SimGroup(
         return optional;
     }
 
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    public boolean hasSameFolds() {
+        return EntityState.withoutTable(machine().initial()) instanceof Redeployment.SameFolds;
+    }
+
     /** Whether a release relies on dry runs to survive a fold that throws. */
     public boolean rejectsOnException() {
         return releases.stream().anyMatch(release -> release.options().rejectsOnException());

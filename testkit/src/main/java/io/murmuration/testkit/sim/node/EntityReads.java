@@ -4,9 +4,12 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.model.Invariant;
+import io.murmuration.testkit.sim.model.RuledCells;
+import io.murmuration.testkit.sim.model.States;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +27,11 @@ public final class EntityReads {
 
     private EntityReads() {}
 
+    /** The answer of a built-in machine that can be checked without any index. */
+    public interface Modeled {
+        boolean isTrueOf(Object state);
+    }
+
     /**
      * Runs a read on the replica's own state.
      *
@@ -33,7 +41,13 @@ public final class EntityReads {
         EntityState<?> entities = EntityState.in(live);
         if (entities != null && query != null) {
             StateMachine<?> machine = node.environment().machine(node);
-            requireAnswer(machine, query, plain, answer(machine, live, query));
+            Object answer = answer(machine, live, query);
+            FoldRules rules = States.cells(live).rules();
+            requireAnswer(machine, query, rules.mismatched().isEmpty() ? plain : RuledCells.of(plain, rules), answer);
+            if (answer instanceof Modeled modeled && !modeled.isTrueOf(plain)) {
+                throw Invariant.TRUE_READ.violatedBy(
+                        node.name() + " answered " + query + " with " + answer + " in " + plain + ".");
+            }
         } else if (entities != null) {
             requirePage(node.random(), entities, Objects.requireNonNull(EntityState.in(plain)));
         }

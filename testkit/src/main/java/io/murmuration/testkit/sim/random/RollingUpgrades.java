@@ -20,6 +20,7 @@ final class RollingUpgrades {
     private static final double UPGRADED = 0.7;
     private static final double LAST_RELEASE = 0.5;
     private static final int RESTART_TIMEOUTS = 3;
+    private static final int UNDESCRIBED_TIMEOUTS = 30;
 
     private final Simulation simulation;
     private final SimEngine engine;
@@ -35,6 +36,9 @@ final class RollingUpgrades {
     /** Below the latest level a fold that throws stops the group, and entities are refused. Then only releases vary. */
     private final boolean mixesLevels;
 
+    /** Processes that start before this time stay below the stored schema, so that a timer builds their indices. */
+    private final long describedFrom;
+
     private boolean calm;
 
     RollingUpgrades(Simulation simulation, SimGroup group, boolean managed, SimRandom random) {
@@ -46,6 +50,10 @@ final class RollingUpgrades {
         this.random = random;
         this.active = simulation.profile().has(Fault.UPGRADE);
         this.mixesLevels = active && !group.needsLatestLevel();
+        SimRandom late = engine.random("stored schema");
+        this.describedFrom = group.hasSameFolds() && group.optionalIndices().isEmpty() && late.nextBoolean()
+                ? late.between(0, UNDESCRIBED_TIMEOUTS * simulation.profile().timeout)
+                : 0;
         this.levels = new int[nodes];
         Arrays.fill(
                 levels,
@@ -84,6 +92,8 @@ final class RollingUpgrades {
                 int old = simulation.managed() ? FeatureLevel.PENDING_WORK : FeatureLevel.BASE;
                 levels[node.number()] =
                         process > 1 || node.group().hasRows() || node.group().hasFeed() ? FeatureLevel.LATEST : old;
+            } else if (!calm && engine.now() < describedFrom) {
+                levels[node.number()] = FeatureLevel.CHECKED_REPLAY;
             }
             releases[node.number()] = calm || planned || lastRelease == 0 || random.chance(LAST_RELEASE)
                     ? lastRelease

@@ -136,7 +136,10 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
     public boolean mayFailToFold(SimNode node) {
         Machine<?> machine = node.machine();
         boolean withoutDryRuns = machine != null && machine.members().featureLevel() < FeatureLevel.MANAGED_STATE;
-        return simulation.upgrades().isOutdated(node)
+        boolean foldsAlike = group().hasSameFolds()
+                && machine(node).options().version()
+                        == group().lastRelease().options().version();
+        return (simulation.upgrades().isOutdated(node) && !foldsAlike)
                 || (group().rejectsOnException()
                         && (withoutDryRuns || observer().hasForked()));
     }

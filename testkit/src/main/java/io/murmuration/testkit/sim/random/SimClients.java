@@ -192,7 +192,9 @@ public final class SimClients implements CallLog {
         }
         // The checker cannot follow an operator's change through a session that ends or forgets.
         boolean sessionsEnd = !group.limits().machine().sessions().equals(Sessions.Bounds.DEFAULT);
-        return command instanceof OperatorCall && sessionsEnd ? next(caller) : command;
+        boolean skipped = command instanceof OperatorCall operator
+                && (sessionsEnd || (closing && operator.kind() == SystemCommand.Kind.REBUILD_INDEX));
+        return skipped ? next(caller) : command;
     }
 
     /** Submits a read that belongs to no client's sequence, so that such reads can overlap. */

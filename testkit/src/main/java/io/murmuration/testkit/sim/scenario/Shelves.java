@@ -23,11 +23,15 @@ import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.EntityRows;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.Incarnations;
+import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.Workload;
 import io.murmuration.testkit.sim.model.OperatorCall;
+import io.murmuration.testkit.sim.model.Redeployment;
+import io.murmuration.testkit.sim.model.States;
+import io.murmuration.testkit.sim.node.EntityReads;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.time.Duration;
@@ -35,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -43,7 +48,8 @@ import org.pcollections.TreePSet;
 /**
  * Defines the built-in machine with rows, indices and requests. A shelf keeps a copy of its rows in the entity, as a
  * model of them. A clerk asks shelves to store items, and remembers which answers it awaits. Some orders delete their
- * clerk, whose answers must not reach the next one. Later releases add and remove indices.
+ * clerk, whose answers must not reach the next one. Releases add and remove indices, with machine versions in some
+ * seeds and without them in the others.
  */
 public final class Shelves implements Workload {
     /** Keys that are prefixes of each other, need escaping, or are ordered differently in UTF-16 and UTF-8. */
@@ -56,6 +62,14 @@ public final class Shelves implements Workload {
             ITEMS.index("even", item -> item.weight() % 2 == 0).addedIn(1);
     private static final Index<Clerk, Boolean> BUSY =
             Index.of("busy", Clerk.class, clerk -> !clerk.awaited().isEmpty()).addedIn(1);
+
+    private static final Index<Shelf, Integer> COUNT =
+            Index.of("count", Shelf.class, shelf -> shelf.model().size());
+    private static final List<String> REBUILT =
+            List.of("items.size", "items.size", "items.size", "items.weight", "busy", "unknown");
+
+    /** The number of sizes in a release that has no index of them. */
+    private static final int UNINDEXED = 1;
 
     private static final int WEIGHT_MAX = 9;
 
@@ -70,9 +84,13 @@ public final class Shelves implements Workload {
     private final int shards;
     private final int backlog;
 
+    /** Into how many sizes each release divides the items. Empty if the releases have machine versions instead. */
+    private final List<Integer> sizes;
+
     public record Item(int weight) {}
 
-    public record Shelf(TreePMap<String, Item> model) implements TableProfile.FewEntities, Batches.Small {}
+    public record Shelf(TreePMap<String, Item> model)
+            implements TableProfile.FewEntities, Batches.Small, Redeployment.SameFolds {}
 
     /** {@code level} is the feature level of its first order, and 0 for the initial clerk. */
     record Clerk(TreePSet<Long> awaited, boolean surprised, int level) {}
@@ -98,26 +116,52 @@ public final class Shelves implements Workload {
 
     record Find(int weight, int limit) implements Query<RowPage<Item>> {}
 
+    record LookBySize(String shelf, int weight) implements Query<Sized> {}
+
+    record FindBySize(int weight) implements Query<Sized> {}
+
+    /** The items that have the size of a weight, on one shelf or, if its key is empty, on all. */
+    record Sized(String shelf, int weight, int sizes, RowPage<Item> page) implements EntityReads.Modeled {
+        @Override
+        @SuppressWarnings("unchecked") // the state is that of this machine
+        public boolean isTrueOf(Object state) {
+            return modelOf((Entities<Shelf>) state).stream()
+                    .filter(item -> shelf.isEmpty() || shelf.equals(item.entity()))
+                    .filter(item -> (item.value().weight() - weight) % sizes == 0)
+                    .limit(page.next().isPresent() ? page.entries().size() : Long.MAX_VALUE)
+                    .toList()
+                    .equals(page.entries());
+        }
+    }
+
     record Busy() implements Query<RowPage<Clerk>> {}
 
     record Clerks(String from) implements Query<Page<Clerk>> {}
 
-    /** Chooses the number of keys and shards, and the limit of the backlog. */
+    /** Chooses the number of keys and shards, the limit of the backlog, and the releases. */
     public Shelves(long seed, boolean sharded) {
         SimRandom random = SimRandom.named(seed, "shelves");
         this.sharded = sharded;
         this.keys = KEYS.subList(0, random.nextInt(2, KEYS.size() + 1));
         this.shards = random.nextInt(2, 4);
         this.backlog = random.chance(0.7) ? 40 : 200;
+        this.sizes = sharded || random.nextBoolean() ? List.of() : List.of(3, UNINDEXED, 3, 3, random.nextInt(2, 4));
+    }
+
+    /** The releases of a single group, oldest first. */
+    public List<StateMachine<Entities<Shelf>>> releases() {
+        return sizes.isEmpty()
+                ? List.of(release(0, UNINDEXED), release(1, UNINDEXED), release(2, UNINDEXED))
+                : sizes.stream().map(count -> release(1, count)).toList();
     }
 
     public ShardedGroup<Entities<Shelf>> service() {
         return ShardedGroup.of(
-                "shelves", release(1), ShardSettings.ofShards(shards).withReplicationFactor(3));
+                "shelves", release(1, UNINDEXED), ShardSettings.ofShards(shards).withReplicationFactor(3));
     }
 
     /** The machine of version 0, 1 or 2. */
-    public StateMachine<Entities<Shelf>> release(int version) {
+    private StateMachine<Entities<Shelf>> release(int version, int sizeCount) {
         EntityBuilder<Clerk> clerks = Entities.startingFrom(
                         new Clerk(TreePSet.empty(), false, 0), Order.class, Order::clerk)
                 .onRows(Order.class, Shelves::order)
@@ -132,6 +176,7 @@ public final class Shelves implements Workload {
                 .on(Clear.class, Shelves::clear)
                 .answeringRows(Look.class, Look::shelf, (shelf, rows, look) -> rows.page(range(look.weight())))
                 .pagingRows(Find.class, find -> range(find.weight()).limitedTo(find.limit()), (page, find) -> page);
+        addSizes(shelves, sizeCount);
         if (!sharded) {
             shelves.version(version, (from, to) -> new Store(KEYS.get(0), KEYS, to, 0));
         }
@@ -144,6 +189,25 @@ public final class Shelves implements Workload {
                 .limitingEffects(backlog, 64L << 20)
                 .rejectingOnException()
                 .build();
+    }
+
+    /** No fold reads these indices, so any release may lack or change them. */
+    private static void addSizes(EntityBuilder<Shelf> shelves, int count) {
+        Index<Item, Integer> size = ITEMS.index("size", item -> Math.floorMod(item.weight(), count));
+        if (count != UNINDEXED) {
+            shelves.index(size).index(COUNT);
+        }
+        Function<Integer, RowRange<Item>> range =
+                weight -> count == UNINDEXED ? ITEMS.all() : size.is(Math.floorMod(weight, count));
+        shelves.answeringRows(
+                        LookBySize.class,
+                        LookBySize::shelf,
+                        (shelf, rows, look) ->
+                                new Sized(look.shelf(), look.weight(), count, rows.page(range.apply(look.weight()))))
+                .pagingRows(
+                        FindBySize.class,
+                        find -> range.apply(find.weight()),
+                        (page, find) -> new Sized("", find.weight(), count, page));
     }
 
     private static RowRange<Item> range(int weight) {
@@ -231,20 +295,31 @@ public final class Shelves implements Workload {
         return answer.equals(expected) && !answer.refused();
     }
 
-    public static boolean rowsMatch(Entities<Shelf> shelves) {
+    /** Whether an index waits for an operator only if releases differ in its function. */
+    public boolean invalidatesOnlyChanges(Entities<Shelf> shelves) {
+        IndexStates indices = IndexStates.read(States.cells(shelves));
+        return indices.problems().keySet().stream()
+                .allMatch(id -> indices.building().contains(id) || (id.equals("items.size") && sizes.contains(2)));
+    }
+
+    private static List<RowPage.Entry<Item>> modelOf(Entities<Shelf> shelves) {
         List<RowPage.Entry<Item>> expected = new ArrayList<>();
         for (Page.Entry<Shelf> shelf : shelves.page(KeyRange.all()).entries()) {
             shelf.entity().model().entrySet().stream()
                     .sorted(Map.Entry.comparingByKey(KeyRange::compare))
                     .forEach(item -> expected.add(new RowPage.Entry<>(shelf.key(), item.getKey(), item.getValue())));
         }
+        return expected;
+    }
+
+    public static boolean rowsMatch(Entities<Shelf> shelves) {
         List<RowPage.Entry<Item>> found = new ArrayList<>();
         for (Optional<String> next = Optional.of(""); next.isPresent(); ) {
             RowPage<Item> page = shelves.rows(ITEMS.all().continuingAt(next));
             found.addAll(page.entries());
             next = page.next();
         }
-        return found.equals(expected);
+        return found.equals(modelOf(shelves));
     }
 
     @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
@@ -266,6 +341,9 @@ public final class Shelves implements Workload {
         if (!sharded && random.nextInt(25) == 0) {
             return new OperatorCall(SystemCommand.Kind.DISCARD_EFFECT, random.nextBoolean() ? key : "answer/" + key);
         }
+        if (!sizes.isEmpty() && random.nextInt(50) == 0) {
+            return new OperatorCall(SystemCommand.Kind.REBUILD_INDEX, REBUILT.get(random.nextInt(REBUILT.size())));
+        }
         Store store = new Store(
                 key(random),
                 random.ints(random.nextInt(1, 3), 0, KEYS.size())
@@ -283,11 +361,13 @@ public final class Shelves implements Workload {
 
     @Override
     public @Nullable Query<?> query(RandomGenerator random, int caller) {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(sizes.isEmpty() ? 8 : 12)) {
             case 0, 1 -> new Look(key(random), weight(random));
             case 2, 3, 4 -> new Find(weight(random), random.nextInt(1, 8));
             case 5 -> new Busy();
             case 6 -> new Clerks(key(random));
+            case 8, 9 -> new LookBySize(key(random), weight(random));
+            case 10, 11 -> new FindBySize(weight(random));
             default -> null;
         };
     }

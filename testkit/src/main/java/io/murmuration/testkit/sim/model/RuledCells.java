@@ -1,23 +1,15 @@
-package io.murmuration.testkit.sim.check;
+package io.murmuration.testkit.sim.model;
 
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
-import io.murmuration.machine.spi.EntityState;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A model's entities as the fold of an activation sees them. */
+/** A model's entities under the rules that a replica gives to a fold or a query. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-record WithoutRows(Cells cells) implements Cells {
-    static Object of(Object state) {
-        EntityState<?> entities = Objects.requireNonNull(EntityState.in(state));
-        return EntityState.rewrapped(state, entities.with(new WithoutRows((Cells) entities.table())));
-    }
-
-    @Override
-    public FoldRules rules() {
-        return cells.rules().withoutRows();
+public record RuledCells(Cells cells, FoldRules rules) implements Cells {
+    public static Object of(Object state, FoldRules rules) {
+        return States.with(state, new RuledCells(States.cells(state), rules));
     }
 
     @Override
@@ -37,7 +29,7 @@ record WithoutRows(Cells cells) implements Cells {
 
     @Override
     public Cells with(Cell cell, @Nullable Object value, long index) {
-        return cells.with(cell, value, index);
+        return new RuledCells(cells.with(cell, value, index), rules);
     }
 
     @Override
