@@ -1,0 +1,279 @@
+package io.murmuration.testkit.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.request.SystemCommand;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.Index;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.Table;
+import io.murmuration.machine.internal.Batches;
+import io.murmuration.machine.internal.IndexStates;
+import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.testkit.sim.model.OperatorCall;
+import io.murmuration.testkit.sim.model.States;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.TableProfile;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes of indices, tables and kinds while reports go astray and members fail. */
+final class SchemaScenariosTest {
+    private static final Table<Note> NOTES = Table.of("notes", Note.class);
+    private static final OperatorCall REBUILD = new OperatorCall(SystemCommand.Kind.REBUILD_INDEX, "notes.round");
+
+    private static final StateMachine<?> THIRDS = indexing(3);
+    private static final StateMachine<?> HALVES = indexing(2);
+    private static final StateMachine<?> UNINDEXED = writing().build();
+    private static final StateMachine<?> DROPPING = books().on(Write.class, (book, write, meta) -> Applied.of(book))
+            .droppingTable("notes")
+            .droppingKind("alarms")
+            .build();
+
+    private final RedeployedGroup group = new RedeployedGroup(THIRDS, HALVES, UNINDEXED, DROPPING);
+
+    record Book(int opened) implements Batches.Small, TableProfile.FewEntities {}
+
+    record Note(int number) {}
+
+    sealed interface ToBook {}
+
+    record Open() implements ToBook, Command<Void> {}
+
+    record Write(int number) implements ToBook, Command<Void> {}
+
+    record Arm(String alarm, int seconds) implements Command<Void> {}
+
+    /** The numbers that the release's divisor divides. */
+    record Round() implements Query<List<Integer>> {}
+
+    private static EntityBuilder<Book> books() {
+        return Entities.startingFrom(new Book(0), ToBook.class, command -> "book")
+                .on(Open.class, (book, open, meta) -> Applied.of(new Book(book.opened() + 1)));
+    }
+
+    private static EntityBuilder<Book> writing() {
+        EntityBuilder<Integer> alarms = Entities.startingFrom(0, Arm.class, Arm::alarm)
+                .on(
+                        Arm.class,
+                        (count, arm, meta) ->
+                                Applied.of(count + 1).schedule("ring", Duration.ofSeconds(arm.seconds()), arm));
+        return books().table(NOTES).kind("alarms", alarms).onRows(Write.class, (book, rows, write, meta) -> {
+            rows.put(NOTES, "n" + write.number(), new Note(write.number()));
+            return Applied.of(book);
+        });
+    }
+
+    private static StateMachine<?> indexing(int divisor) {
+        Index<Note, Boolean> round = NOTES.index("round", note -> note.number() % divisor == 0);
+        return writing()
+                .index(round)
+                .pagingRows(
+                        Round.class,
+                        query -> round.is(true),
+                        (page, query) ->
+                                page.values().stream().map(Note::number).toList())
+                .build();
+    }
+
+    SchemaScenariosTest() {
+        IntStream.rangeClosed(1, 8).forEach(number -> group.ask(new Write(number)));
+        group.snapshot();
+    }
+
+    @Test
+    void aMemberRefusesItsReadersAndRepeatsALostReport() {
+        SimNode changed = group.follower();
+        group.withholdsReports = true;
+        group.deploy(HALVES, List.of(changed));
+        group.pass(3);
+        assertRefuses(List.of(changed), "is not built correctly");
+        assertThat(group.query(group.leader(), new Round())).isEqualTo(List.of(3, 6));
+
+        group.withholdsReports = false;
+        group.pass(10);
+
+        assertRefuses(group.nodes(), "did not match its rows on " + changed.name());
+        group.ask(new Write(0));
+        group.deploy(HALVES, group.nodes());
+        group.ask(REBUILD);
+        assertAllAnswer(0, 2, 4, 6, 8);
+    }
+
+    @Test
+    void lateAndDoubledReportsDoNotUndoARebuild() {
+        group.withholdsReports = true;
+        group.deploy(HALVES, group.nodes());
+        group.pass(5);
+        group.withholdsReports = false;
+        group.ask(REBUILD);
+        assertAllAnswer(2, 4, 6, 8);
+        assertWithheldReportsChangeNothing();
+
+        // A leader that starts from a snapshot has not seen the rebuild.
+        group.snapshot();
+        group.deploy(HALVES, group.nodes());
+        group.settle();
+        assertWithheldReportsChangeNothing();
+    }
+
+    @Test
+    void anIndexIsDiscardedWhileAMemberLacksItAndThenBuiltAgain() {
+        List<SimNode> lacking = List.of(group.follower());
+        group.deploy(UNINDEXED, lacking);
+        group.ask(new Write(9));
+        group.pass(2);
+        long changes = changes();
+        group.pass(10);
+
+        assertThat(changes()).isEqualTo(changes);
+        assertRefuses(List.of(group.leader()), "once all members declare it");
+        group.deploy(THIRDS, lacking);
+        assertAllAnswer(3, 6, 9);
+    }
+
+    @Test
+    void aSnapshotRemembersThatAnIndexHasMissedAWrite() {
+        List<SimNode> lacking = List.of(group.follower());
+        group.withholdsReports = true;
+        group.deploy(UNINDEXED, lacking);
+        group.ask(new Write(9));
+        group.snapshot();
+        group.deploy(THIRDS, lacking);
+
+        assertRefuses(lacking, "is not built on this replica");
+        group.withholdsReports = false;
+        assertAllAnswer(3, 6, 9);
+        assertWithheldReportsChangeNothing();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberThatWasDownThroughARebuildDoesNotInvalidateIt(boolean compacted) {
+        SimNode down = crash(group.follower());
+        group.deploy(HALVES, group.running());
+        group.pass(5);
+        group.ask(REBUILD);
+        assertAllAnswer(2, 4, 6, 8);
+
+        bringBack(down, HALVES, compacted);
+
+        assertAllAnswer(2, 4, 6, 8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberThatWasDownThroughTheDropOfAnIndexKeepsNoEntries(boolean compacted) {
+        SimNode down = crash(group.follower());
+        group.deploy(UNINDEXED, group.running());
+        group.ask(new Write(9));
+        group.settle();
+
+        bringBack(down, UNINDEXED, compacted);
+
+        group.settle();
+        assertThat(States.contents(down.state(), IndexStates::isLocal)).isEmpty();
+    }
+
+    @Test
+    void aDropWaitsForEveryMemberHoweverOftenTheOthersConfirmIt() {
+        SimNode old = crash(group.follower());
+        group.withholdsReports = true;
+        group.deploy(DROPPING, group.running());
+        group.pass(5);
+        group.withholdsReports = false;
+        assertWithheldReportsChangeNothing();
+        group.deploy(THIRDS, List.of(old));
+        group.pass(10);
+
+        group.deploy(THIRDS, group.nodes());
+
+        assertAllAnswer(3, 6);
+    }
+
+    @Test
+    void theNextLeaderFinishesDroppingATableAndAKindWithTimers() {
+        dropAcrossAFailover(false);
+    }
+
+    @Test
+    void aMemberThatWasDownThroughTheDeletionGetsASnapshotWithoutTheData() {
+        dropAcrossAFailover(true);
+    }
+
+    private void dropAcrossAFailover(boolean compacted) {
+        IntStream.range(0, 8).forEach(number -> group.ask(new Arm("a" + number, number < 2 ? 6 : 600)));
+        group.snapshot();
+        SimNode last = crash(group.follower());
+        group.deploy(DROPPING, group.running());
+        group.pass(10);
+        SimNode leader = group.leader();
+        assertThat(leader.managed().timers())
+                .hasSize(8)
+                .filteredOn(timer -> timer.hold() instanceof ManagedState.SetAside)
+                .hasSize(2);
+
+        long changes = changes();
+        group.deploy(DROPPING, List.of(last));
+        group.await("both drops", () -> changes() >= changes + 2);
+        crash(leader);
+        assertThat(StoredRelations.in(States.cells(group.running().get(0).state())))
+                .containsExactly("/", "/alarms", "notes");
+        group.ask(new Open());
+        group.settle();
+        bringBack(leader, DROPPING, compacted);
+        group.settle();
+
+        for (SimNode node : group.nodes()) {
+            assertThat(StoredRelations.in(States.cells(node.state()))).containsExactly("/");
+            assertThat(node.managed().timers()).isEmpty();
+        }
+    }
+
+    private static SimNode crash(SimNode node) {
+        node.host().crash(0);
+        return node;
+    }
+
+    private void bringBack(SimNode node, StateMachine<?> release, boolean compacted) {
+        if (compacted) {
+            group.snapshot();
+        }
+        group.deploy(release, List.of(node));
+    }
+
+    private long changes() {
+        return group.leader().machine().appliedState().schema().changes();
+    }
+
+    private void assertWithheldReportsChangeNothing() {
+        long before = changes();
+        assertThat(group.withheld).isNotEmpty();
+        for (Runnable report : group.withheld) {
+            report.run();
+            report.run();
+            group.pass(1);
+        }
+        assertThat(changes()).isEqualTo(before);
+    }
+
+    private void assertRefuses(List<SimNode> nodes, String cause) {
+        nodes.forEach(
+                node -> assertThat(group.query(node, new Round())).asString().contains(cause));
+    }
+
+    private void assertAllAnswer(Integer... numbers) {
+        group.settle();
+        group.running()
+                .forEach(node -> assertThat(group.query(node, new Round())).isEqualTo(List.of(numbers)));
+    }
+}
