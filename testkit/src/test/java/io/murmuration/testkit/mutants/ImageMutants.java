@@ -147,8 +147,8 @@ final class ImageMutants {
                                 "clients receive replies from a diverged state")
                         .patch(
                                 MACHINE,
-                                "if (failure instanceof Diverged) {",
-                                "if (failure instanceof Diverged && answers.effects().isEmpty()) {")
+                                "if (failure instanceof Diverged ||",
+                                "if (failure instanceof Diverged && answers.effects().isEmpty() ||")
                         .caughtByUnitTest(TESTS + "DivergenceDetectorTest#"
                                 + "machineReportsAtFixedIndicesAndStopsWithoutAnsweringOnDivergence"),
                 Mutant.of(

@@ -16,8 +16,8 @@ final class IndexMutants {
                 Mutant.of("stale index entry", SOURCE, "an index lists a row under its old value")
                         .patch(
                                 "machine/internal/CellWriter.java",
-                                "setEntries(index.entries(cell.key(), old), null);",
-                                "")
+                                "!setEntries(index.entries(cell.key(), old), null)",
+                                "false")
                         .withFaults(TABLES + "LOSS")
                         .caughtBy("INDEX_MATCHES"),
                 Mutant.of("folds skip an index that is being built", SOURCE, "it misses changes behind the build")
@@ -29,10 +29,14 @@ final class IndexMutants {
                         .caughtBy("INDEX_MATCHES")
                         .from(9),
                 Mutant.of("build skips a row between steps", SOURCE, "a complete index lacks rows")
-                        .patch("machine/internal/Maintenance.java", "CellKeys.after(next.key())", "next.key()")
+                        .patch("machine/internal/Catalog.java", "CellKeys.after(next.key())", "next.key()")
                         .withFaults(TABLES + "UPGRADE")
                         .caughtBy("INDEX_MATCHES")
                         .from(6),
+                Mutant.of("timer builds no entries", SOURCE, "an index from feature level 6 lacks older rows")
+                        .patch("machine/internal/Maintenance.java", "index.sortKey(row.key(), row.value())", "null")
+                        .withFaults(TABLES + "UPGRADE")
+                        .caughtBy("INDEX_MATCHES"),
                 Mutant.of("generation forgotten too early", SOURCE, "an entity that was created again loses its rows")
                         .patch(
                                 "machine/internal/CellWriter.java",

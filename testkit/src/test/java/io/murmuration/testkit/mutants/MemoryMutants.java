@@ -27,7 +27,7 @@ final class MemoryMutants {
                         .patch(MEMORY, "&& data.bytes() >= pool.share()", "")
                         .caughtByUnitTest(SCARCE + "aReplicaExceedsTheBudgetUntilTheHeapIsFullAndThenStopsAlone"),
                 Mutant.of("budget refuses deletions", SOURCE, "a full node can never free its memory")
-                        .patch("core/apply/leader/GrowthCheck.java", "growth > 0 ?", "growth != 0 ?")
+                        .patch("core/apply/leader/GrowthCheck.java", "&& growth > 0 ?", "&& growth != 0 ?")
                         .caughtByUnitTest("io.murmuration.core.apply.LeaderTasksTest"
                                 + "#withoutMemoryOnlyCommandsThatAddDataAreRefused"),
                 Mutant.of("budget leaves an idle group's keys", SOURCE, "they block other groups for ever")

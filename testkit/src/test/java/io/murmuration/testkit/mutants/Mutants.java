@@ -80,6 +80,7 @@ final class Mutants {
         all.addAll(WaitMutants.liveness());
         all.addAll(EntityMutants.writing());
         all.addAll(IndexMutants.all());
+        all.addAll(SchemaMutants.all());
         all.addAll(FeedMutants.all());
         all.addAll(PurgeMutants.all());
         all.addAll(EntityMutants.recovery());

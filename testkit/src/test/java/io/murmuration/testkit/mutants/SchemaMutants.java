@@ -1,0 +1,63 @@
+package io.murmuration.testkit.mutants;
+
+import static io.murmuration.testkit.mutants.SimulatorTrial.TABLES;
+
+import java.util.List;
+
+/** Bugs in how members keep their indices, tables and kinds in step with the stored schema. */
+final class SchemaMutants {
+    private static final String SOURCE = "stored schema";
+    private static final String SCENARIOS = "io.murmuration.testkit.sim.scenario.SchemaScenariosTest#";
+
+    private SchemaMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("distrusted index is served", SOURCE, "a query misses rows")
+                        .patch("machine/internal/Catalog.java", "cells.rules().mismatched().contains(id)", "false")
+                        .caughtByUnitTest(SCENARIOS + "aMemberRefusesItsReadersAndRepeatsALostReport"),
+                Mutant.of("changed index function not noticed", SOURCE, "a query misses rows")
+                        .patch("actor/driver/EntityScanDriver.java", "!indices.isEmpty()", "false")
+                        .withFaults(TABLES + "UPGRADE")
+                        .caughtBy("TRUE_READ", "INDEX_MATCHES"),
+                Mutant.of("missed write leaves no mark", SOURCE, "an unchanged index waits for an operator")
+                        .patch("core/apply/schema/ReplicaSchema.java", "!unmaintained.isEmpty()", "false")
+                        .caughtByUnitTest(SCENARIOS + "aSnapshotRemembersThatAnIndexHasMissedAWrite"),
+                Mutant.of("discarded entries stay", SOURCE, "a former index takes space, or spoils the next build")
+                        .patch("machine/internal/SchemaChange.java", "remain ? Stale.OUTDATED.name() : null", "null")
+                        .withFaults(TABLES + "UPGRADE")
+                        .caughtBy("INDEX_MATCHES", "LIVENESS"),
+                Mutant.of("index entries are digested", SOURCE, "a release with other indices cannot replay the log")
+                        .patch("core/apply/ResultSums.java", "!localIndices ||", "true ||")
+                        .withFaults(TABLES + "UPGRADE")
+                        .caughtBy("CORE"),
+                Mutant.of("description leaves the index timer", SOURCE, "two mechanisms manage the indices")
+                        .patch(
+                                "core/apply/SchemaEntries.java",
+                                "state.managed().timers.cancel(Maintenance.INDEX.timer().key());",
+                                "")
+                        .withFaults(TABLES + "UPGRADE")
+                        .caughtBy("MANAGED_STATE", "TIMER_ONCE"),
+                Mutant.of("schema report sent once", SOURCE, "one member refuses its readers for ever")
+                        .patch(
+                                "core/apply/leader/SchemaReports.java",
+                                "stale ? Deadline.after",
+                                "false ? Deadline.after")
+                        .caughtByUnitTest(SCENARIOS + "aMemberRefusesItsReadersAndRepeatsALostReport"),
+                Mutant.of("late schema report heeded", SOURCE, "it undoes a rebuild")
+                        .patch("core/apply/leader/SchemaReports.java", "report.applied() >= schema.resetAt(id)", "true")
+                        .caughtByUnitTest(SCENARIOS + "lateAndDoubledReportsDoNotUndoARebuild"),
+                Mutant.of("build ignores a member without the index", SOURCE, "it is built and discarded endlessly")
+                        .patch("core/apply/leader/SchemaPlanner.java", "reports.anyLacks(id, now)", "false")
+                        .caughtByUnitTest(SCENARIOS + "anIndexIsDiscardedWhileAMemberLacksItAndThenBuiltAgain"),
+                Mutant.of("silence confirms a drop", SOURCE, "a member returns to find its table deleted")
+                        .patch(
+                                "core/apply/leader/SchemaReports.java",
+                                "report != null && agrees",
+                                "report == null || agrees")
+                        .caughtByUnitTest(SCENARIOS + "aDropWaitsForEveryMemberHoweverOftenTheOthersConfirmIt"),
+                Mutant.of("dropped kind keeps its timers", SOURCE, "they stay set aside for ever")
+                        .patch("core/apply/SchemaEntries.java", "StoredRelations.isKind(relation) &&", "false &&")
+                        .caughtByUnitTest(SCENARIOS + "theNextLeaderFinishesDroppingATableAndAKindWithTimers"));
+    }
+}
