@@ -116,6 +116,9 @@ public sealed interface LogMessage
     /** Answers {@link MachineMessage.SendResults}. */
     record ResultsSent() implements Local {}
 
+    /** Current releases cannot apply the entries up to an index, so followers need a snapshot in their place. */
+    record Obsolete(long index) implements Local {}
+
     /** A member reports the deletion of the group. */
     record DeletedAt(long index) implements Local {}
 

@@ -201,8 +201,8 @@ public final class EntityBuilder<E> {
     }
 
     /**
-     * Deletes a former table of this kind with all its rows, once all members ask for that. It cannot be undone, and
-     * the name cannot be used again. First stop using the table, and take a snapshot on every member.
+     * Deletes a former table of any kind with all its rows, once all members ask for that. It cannot be undone, and the
+     * name cannot be used again. First stop using the table, and take a snapshot on every member.
      *
      * @param storedName the name that the table had first
      * @return this builder

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("parallel")
 final class RowsIT {
     private static final Duration LONG = Duration.ofMinutes(1);
+    private static final String LEVEL_SIX = "-Dmurmuration.feature-level-max=6";
     private static final Table<Line> LINES = Table.of("lines", Line.class);
     private static final Index<Line, Integer> NUMBER =
             LINES.index("number", Line::number).addedIn(1);
@@ -140,7 +141,7 @@ final class RowsIT {
         }
         var disk = start(1, books().index(NUMBER).version(1));
         assertThatThrownBy(() -> join(disk.query(new Lines(Optional.empty()), LONG)))
-                .hasMessageContaining("activates machine version 1");
+                .hasMessageContaining("machine version 1 is active");
         heap = start(2, books().index(NUMBER).version(1));
         join(disk.ask(new Write("large", 12_000, 500, 50), LONG));
         awaitLines(disk, 12_500);
@@ -154,16 +155,17 @@ final class RowsIT {
     }
 
     @Test
-    void aBuildThatMeetsABadRowShowsItsProgressAndContinuesAfterARetry() {
+    void atLevelSixABuildThatMeetsABadRowShowsItsProgressAndContinuesAfterARetry() {
         cluster = new LocalCluster(folder, 1);
-        var first = start(1, books());
+        var first = start(1, books(), LEVEL_SIX);
         join(first.ask(new Write("b", 0, 600, 1), LONG));
         join(first.ask(new Write("a", 600, 1, 2_000), LONG));
         var books = start(
                 1,
                 books().index(NUMBER)
                         .index(LINES.index("text", Line::text).addedIn(1))
-                        .version(1));
+                        .version(1),
+                LEVEL_SIX);
         PendingWork.Timer timer = awaitSetAside(books);
         assertThat(timer.error()).contains("a (row r600 of lines)", "the limit is 1024");
         assertThat(join(books.explain()).toString()).contains("lines.text@1 is being built (512 of about 601 rows)");
@@ -173,6 +175,26 @@ final class RowsIT {
         join(books.admin().pendingWork().retryTimers(LONG));
         await().atMost(LONG).until(() -> join(books.status()).timers() == 0);
         assertThat(join(books.admin().verify(LONG)).consistent()).isTrue();
+    }
+
+    @Test
+    void theLogKeepsNoCommandOfADroppedTableForNewMembers() {
+        String tail = "-Dmurmuration.tail-bytes-max=64MiB";
+        cluster = new LocalCluster(folder, 1);
+        var first = start(1, books(), tail);
+        join(first.ask(new Write("a", 0, 10, 1), LONG));
+        join(first.ask(new Rename("a", "x".repeat(50_000)), LONG));
+        join(first.admin().snapshot(LONG));
+        assertThat(join(first.status()).logBytes()).isGreaterThan(50_000);
+
+        var dropping = start(
+                1,
+                Entities.startingFrom(new Book(""), Rename.class, Rename::book)
+                        .on(Rename.class, (book, rename, meta) -> Applied.of(book))
+                        .droppingTable("lines"),
+                tail);
+
+        await().atMost(LONG).until(() -> join(dropping.status()).logBytes() < 50_000);
     }
 
     private static PendingWork.Timer awaitSetAside(Replica<?> books) {
@@ -194,18 +216,19 @@ final class RowsIT {
     }
 
     @Test
-    void aReleaseThatChangesOrForgetsAnIndexIsFound() {
+    void atLevelSixAReleaseThatChangesOrForgetsAnIndexIsFound() {
         cluster = new LocalCluster(folder, 1);
-        var first = start(1, books().index(TITLE));
+        var first = start(1, books().index(TITLE), LEVEL_SIX);
         join(first.ask(new Rename("a", "Title"), LONG));
         join(first.admin().snapshot(LONG));
         var changed = start(
                 1,
-                books().index(Index.of("title", Book.class, book -> book.title().length())));
+                books().index(Index.of("title", Book.class, book -> book.title().length())),
+                LEVEL_SIX);
         assertThatThrownBy(() -> join(changed.query(new Titles(), LONG))).hasMessageContaining("does not match");
         assertThat(join(changed.admin().verify(LONG)).unanswered().get("n1"))
                 .startsWith("An index does not match its rows: title.");
-        var forgotten = start(1, books());
+        var forgotten = start(1, books(), LEVEL_SIX);
         await().atMost(LONG)
                 .ignoreExceptions()
                 .untilAsserted(
@@ -319,7 +342,9 @@ final class RowsIT {
         var replica = cluster.start(1, "heap", "-Dmurmuration.heap-bytes-max=16MiB")
                 .start(Group.of("endless", endless.build()));
         join(replica.ask(new Grow(), LONG));
-        assertThat(awaitSetAside(replica).error()).contains("has no memory");
+        await().atMost(LONG)
+                .untilAsserted(
+                        () -> assertThat(join(replica.explain()).describe()).contains("Timers wait for memory"));
     }
 
     enum Length {

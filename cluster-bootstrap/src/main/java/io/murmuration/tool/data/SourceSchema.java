@@ -43,7 +43,7 @@ final class SourceSchema {
     void add(StoredSchema stored, Cells outline) {
         SchemaCheck check = new SchemaCheck(stored, declared, application.kinds());
         List<String> refusals = new ArrayList<>(new TypeChanges(stored, application.codec).missingMigrations());
-        refusals.addAll(check.refusals(outline));
+        refusals.addAll(check.refusals(outline, false));
         if (!refusals.isEmpty()) {
             throw CommandException.unusable(String.join(" ", refusals));
         }

@@ -63,6 +63,7 @@ public final class MachineDriver implements Port {
     private final @Nullable StateHashSchedule stateHashes;
     private boolean loggedChangedTypes;
     private boolean checkedRows;
+    private long obsoleteUntil;
     /** The only fields that background jobs read. */
     private volatile boolean hashCancelled;
 
@@ -359,6 +360,11 @@ public final class MachineDriver implements Port {
     @Override
     public void applied(long index) {
         host.toLog(new LogMessage.Applied(index, results == null ? null : results.take()));
+        ReplicaSchema schema = core.appliedState().schema();
+        if (schema != null && schema.obsoleteUntil() > obsoleteUntil) {
+            obsoleteUntil = schema.obsoleteUntil();
+            host.toLog(new LogMessage.Obsolete(obsoleteUntil));
+        }
         if (results != null && results.typesChanged() && !loggedChangedTypes) {
             loggedChangedTypes = true;
             host.log()

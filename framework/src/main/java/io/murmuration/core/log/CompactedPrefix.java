@@ -42,6 +42,7 @@ final class CompactedPrefix {
 
     private long coveringSequence;
     private long covered;
+    private long obsolete;
 
     /** A snapshot from another node that is durable on this one. */
     private record IncomingSnapshot(EntryId last, Members members, Object image) {}
@@ -73,6 +74,11 @@ final class CompactedPrefix {
         if (known == null || snapshot.last().index() > known.last().index()) {
             held = snapshot;
         }
+    }
+
+    /** The tail for slow followers begins after this index. */
+    void obsolete(long index) {
+        obsolete = index;
     }
 
     /** Forgets a local snapshot that can no longer be read. */
@@ -108,7 +114,7 @@ final class CompactedPrefix {
             throw new InvariantViolation("State machine safety: the snapshot of this node ends with " + newest.last()
                     + ", but the committed entry there is " + tail.id(index) + ".");
         }
-        long floor = Math.min(index, state.limits().floor());
+        long floor = Math.min(index, Math.max(obsolete, state.limits().floor()));
         long target = index <= tail.base().index()
                 ? tail.base().index()
                 : Math.min(pin, Math.max(floor, tail.indexBefore(index, tailBytes)));

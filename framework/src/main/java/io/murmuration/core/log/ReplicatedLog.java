@@ -283,6 +283,13 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
+    /** Keeps no tail for followers up to an index, as soon as a snapshot includes it. */
+    public List<Effect> obsolete(long index, long now) {
+        state.prefix().obsolete(index);
+        state.prefix().trim(pin(now), now);
+        return state.takeEffects();
+    }
+
     public boolean hasDroppedTo(long index) {
         return state.tail().base().index() >= index;
     }

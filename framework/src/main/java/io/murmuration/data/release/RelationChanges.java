@@ -37,6 +37,7 @@ final class RelationChanges {
     private final int version;
     private final Kinds kinds;
     private final boolean described;
+    private final boolean sharded;
     private final StoredSchema stored;
     private final StoredSchema declared;
     private final SchemaCheck check;
@@ -50,6 +51,7 @@ final class RelationChanges {
                 Kinds.of(Objects.requireNonNull(EntityState.in(release.machine().initial()))
                         .schema());
         this.declared = DeclaredSchema.of(release.machine(), release.codec(), version);
+        this.sharded = !(release.machine().initial() instanceof EntityState<?>);
         this.described = StoredSchema.existsIn(outline);
         this.stored = Objects.requireNonNullElseGet(StoredSchema.read(outline), () -> inferred(outline, declared));
         this.check = new SchemaCheck(stored, declared, kinds);
@@ -70,7 +72,7 @@ final class RelationChanges {
 
     /** Reports what the declarations show. */
     void compare() {
-        check.refusals(outline).forEach(why -> report.add(BREAKING, why));
+        check.refusals(outline, sharded).forEach(why -> report.add(BREAKING, why));
         Set<String> names = new TreeSet<>(StoredRelations.in(outline));
         names.addAll(stored.relations().keySet());
         names.addAll(declared.relations().keySet());

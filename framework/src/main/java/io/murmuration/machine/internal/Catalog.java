@@ -147,11 +147,15 @@ record Catalog(int version, long rows, List<Stored> indices) {
     /** Refuses a query or a dry run. A committed fold must not depend on when a check has ended. */
     static void requireTrusted(Cells cells, String id) {
         if (cells.rules().mismatched().contains(id)) {
-            throw StoredSchema.existsIn(cells)
-                    ? IndexNotReady.refusal(
-                            id, "The index " + id + " is not built correctly. " + IndexSpec.mismatch(id, true))
-                    : Refusals.of(IndexSpec.mismatch(id, false));
+            throw mismatch(cells, id);
         }
+    }
+
+    static RuntimeException mismatch(Cells cells, String id) {
+        return StoredSchema.existsIn(cells)
+                ? IndexNotReady.refusal(
+                        id, "The index " + id + " is not built correctly. " + IndexSpec.mismatch(id, true))
+                : Refusals.of(IndexSpec.mismatch(id, false));
     }
 
     /** Returns a declared index, or refuses the read if it may lack entries. */

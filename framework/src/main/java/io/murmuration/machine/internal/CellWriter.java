@@ -106,7 +106,7 @@ final class CellWriter {
                 IndexSpec<?, ?> index = relation.index(stored.id());
                 if (!stored.awaits(cell.key()) || !isDescribed()) {
                     replaceEntries(index, cell, before, next);
-                } else if (next != null && cells.isDryRun() && (before == null || index.takes(cell.key(), before))) {
+                } else if (next != null && mayRefuse() && (before == null || index.takes(cell.key(), before))) {
                     // No further row may block the build, but one that does remains writable.
                     var unused = index.sortKey(cell.key(), next);
                 }
@@ -120,7 +120,10 @@ final class CellWriter {
         try {
             now = next == null ? null : index.sortKey(cell.key(), next);
         } catch (EntityRefused refused) {
-            refuseOrMark(index.id, refused);
+            if (mayRefuse()) {
+                throw refused;
+            }
+            mark(index.id, IndexStates.Stale.MISMATCHED);
         }
         if (!Arrays.equals(old, now)) {
             if (!setEntries(index.entries(cell.key(), old), null) && isDescribed()) {
@@ -130,12 +133,11 @@ final class CellWriter {
         }
     }
 
-    /** The leader's function has taken a committed row, so this replica's is another one, and only its index fails. */
-    void refuseOrMark(String id, EntityRefused refused) {
-        if (cells.isDryRun() || !cells.rules().marksIndices() || !isDescribed()) {
-            throw refused;
-        }
-        mark(id, IndexStates.Stale.MISMATCHED);
+    /**
+     * Otherwise the leader's function has taken the row, so this replica's is another one, and only its index fails.
+     */
+    boolean mayRefuse() {
+        return cells.isDryRun() || !cells.rules().marksIndices() || !isDescribed();
     }
 
     void mark(String id, IndexStates.Stale why) {

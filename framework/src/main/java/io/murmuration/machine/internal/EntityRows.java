@@ -321,7 +321,7 @@ public final class EntityRows implements Rows {
     public boolean deleteAll() {
         boolean remain = false;
         int limit = kinds.batches().inline();
-        for (Relation table : kind.storedTables) {
+        for (Relation table : storedTables()) {
             String generation = generation(table);
             if (writer().deleteRows(table, entity, generation, limit) > limit) {
                 writer().set(Space.GARBAGE.key(table.name(), entity, generation), CellKeys.PRESENT);
@@ -332,6 +332,21 @@ public final class EntityRows implements Rows {
             }
         }
         return remain;
+    }
+
+    /** Until the group drops a table, every release deletes its rows with their entity. */
+    private List<Relation> storedTables() {
+        StoredSchema schema = kinds.dropping().isEmpty() ? null : StoredSchema.read(cells());
+        if (schema == null) {
+            return kind.tables;
+        }
+        List<Relation> all = new ArrayList<>(kind.tables);
+        schema.relations().forEach((name, part) -> {
+            if (part.owner().equals(kind.entities.name()) && kinds.dropping().contains(name)) {
+                all.add(Relation.named(name));
+            }
+        });
+        return all;
     }
 
     /** Notes that an incarnation of the entity awaits the answer to a request. Null stands for the current one. */

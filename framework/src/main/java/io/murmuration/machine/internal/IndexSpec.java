@@ -111,7 +111,7 @@ public final class IndexSpec<T, V> implements Index<T, V> {
         Object value;
         try {
             value = type.isInstance(row) ? function.apply(type.cast(row)) : null;
-        } catch (Exception | AssertionError thrown) {
+        } catch (Exception | AssertionError | StackOverflowError | LinkageError thrown) {
             // A later release may correct the function, so this must not decide a result.
             throw Refusals.of(
                     "The function of the index " + id + " threw for " + CellKeys.describe(cell) + ": " + thrown,

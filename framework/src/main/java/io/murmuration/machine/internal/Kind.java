@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a machine has declared for one kind of entity. Immutable. */
@@ -21,9 +20,6 @@ public final class Kind {
 
     /** Sorted by name, so that the order of their declarations cannot affect a replay. */
     final List<Relation> tables;
-
-    /** Also those that are to be dropped. Until then, every release deletes their rows with an entity. */
-    final List<Relation> storedTables;
 
     /** The stored name of each of its relations, by its current one. */
     final Map<String, String> aliases = new TreeMap<>();
@@ -61,10 +57,6 @@ public final class Kind {
                 .sorted(Comparator.comparing(Relation::name))
                 .toList();
         this.dropping = new TreeSet<>(dropping);
-        this.storedTables = Stream.concat(
-                        this.tables.stream(),
-                        this.dropping.stream().map(Relation::named).filter(Relation::isTable))
-                .toList();
         aliases.put("/" + currentName, "/" + name);
         tables.forEach(table -> Kinds.addOnce(aliases, "table", table.currentName(), table.name()));
         for (IndexSpec<?, ?> index : indices) {

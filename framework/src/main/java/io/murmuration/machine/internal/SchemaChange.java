@@ -148,7 +148,10 @@ public record SchemaChange(Step step, String target, String detail) {
             try {
                 writer.addEntries(index, row, index.sortKey(row.key(), row.value()));
             } catch (EntityRefused refused) {
-                writer.refuseOrMark(target, refused);
+                if (writer.mayRefuse()) {
+                    throw refused;
+                }
+                writer.mark(target, Stale.MISMATCHED);
             }
         });
         writer.store(relation, catalog.with(stored, next));

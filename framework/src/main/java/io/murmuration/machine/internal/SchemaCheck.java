@@ -6,11 +6,10 @@ import io.murmuration.machine.spi.EntityRefused;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,22 +23,23 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kinds) {
 
-    /** Why the release must not serve a state, each with its remedy. It reads only relations that differ. */
-    public List<String> refusals(Cells cells) {
-        return refusals(name -> StoredRelations.hasData(cells, name), name -> StoredRelations.first(cells, name));
-    }
-
-    /** The same, given which relations have data, and their first values. */
-    public List<String> refusals(Predicate<String> hasData, Function<String, @Nullable Cell> first) {
+    /**
+     * Why the release must not serve a state, each with its remedy. It reads only relations that differ. A shard also
+     * refuses to rename or move an empty one, because no release could serve it together with a shard that has the old
+     * name.
+     */
+    public List<String> refusals(Cells cells, boolean sharded) {
         List<String> all = new ArrayList<>();
         Map<String, String> differences = differences();
         stored.relations().forEach((name, part) -> {
             Part now = declared.relations().get(name);
             if (differences.containsKey(name)) {
-                if (hasData.test(name)) {
+                if (StoredRelations.hasData(cells, name) || (sharded && looksRenamed(name))) {
                     all.add(differences.get(name));
                 }
-            } else if (now != null && !now.type().equals(part.type()) && !fits(name, first.apply(name))) {
+            } else if (now != null
+                    && !now.type().equals(part.type())
+                    && !fits(name, StoredRelations.first(cells, name))) {
                 all.add("The " + StoredRelations.label(name) + " holds values of the type " + part.type()
                         + ", but this release declares " + now.type() + ". If the class was renamed, add an alias."
                         + " Otherwise declare the stored type again, and change it with a migration.");
@@ -55,6 +55,15 @@ public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kind
                     .forEach(type -> checkImport(type, all));
         }
         return all;
+    }
+
+    private boolean looksRenamed(String name) {
+        Part old = Objects.requireNonNull(stored.relations().get(name));
+        return declared.relations().containsKey(name)
+                || declared.relations().entrySet().stream()
+                        .anyMatch(each -> !stored.relations().containsKey(each.getKey())
+                                && each.getValue().owner().equals(old.owner())
+                                && each.getValue().type().equals(old.type()));
     }
 
     private void checkImport(String type, List<String> refusals) {

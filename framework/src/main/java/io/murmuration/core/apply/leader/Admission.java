@@ -91,7 +91,7 @@ final class Admission {
                     state, Objects.requireNonNull(state.schema()).evaluate(step, index));
             return why == null ? null : "It continues when the leader has memory for it. " + why;
         } catch (EntityRefused refused) {
-            return "It continues when the row or the function is corrected. "
+            return "Correct the row, or replace the index with one of another name. "
                     + Printable.of(String.valueOf(refused.getMessage()), REASON_CHARS_MAX);
         }
     }

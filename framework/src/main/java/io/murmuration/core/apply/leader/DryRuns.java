@@ -8,10 +8,12 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
+import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -130,6 +132,11 @@ final class DryRuns {
         }
         if (copy != null) {
             copy.state.trimTable();
+            ReplicaSchema schema = committed.schema();
+            if (schema != null && !schema.mismatched().isEmpty()) {
+                copy.state.distrust(
+                        List.copyOf(schema.mismatched()), committed.applied().index());
+            }
         }
         answer(keyBytesMax);
         TableMemory.of(committed.state())

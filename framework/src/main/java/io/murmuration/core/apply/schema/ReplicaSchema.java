@@ -7,6 +7,7 @@ import io.murmuration.core.model.MachineRpc.SchemaReport;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.internal.IndexStates.Stale;
 import io.murmuration.machine.internal.Kinds;
@@ -47,6 +48,7 @@ public final class ReplicaSchema {
     private final Map<String, Long> resetAt = new HashMap<>();
 
     private long restoredAt;
+    private long droppedAt;
     private int version;
     private long changes;
     private @Nullable Comparison comparison;
@@ -90,7 +92,8 @@ public final class ReplicaSchema {
 
     /** The table after a change. It changes nothing. */
     public RowTable evaluate(SchemaChange change, long index) {
-        return (RowTable) change.applyTo(store.table(), kinds, index, version);
+        return (RowTable)
+                change.applyTo(store.table().under(FoldRules.LATEST.onReplica(mismatched)), kinds, index, version);
     }
 
     /** Makes the result of {@link #evaluate} the current table. */
@@ -109,6 +112,7 @@ public final class ReplicaSchema {
         } else if (change.step() == Step.ERASE) {
             undeclaredData = null;
         }
+        droppedAt = change.step() == Step.DROP ? index : droppedAt;
         changes++;
     }
 
@@ -153,7 +157,9 @@ public final class ReplicaSchema {
     /** Why this release must not serve the state. */
     public List<String> refusals() {
         if (isStored()) {
-            return isCurrent() && dropped().isEmpty() ? List.of() : check().refusals(store.table());
+            return isCurrent() && dropped().isEmpty()
+                    ? List.of()
+                    : check().refusals(store.table(), !(machine.initial() instanceof EntityState<?>));
         }
         try {
             kinds.requireDeclared(store.table());
@@ -283,6 +289,11 @@ public final class ReplicaSchema {
 
     public Set<String> mismatched() {
         return mismatched;
+    }
+
+    /** The last index whose command may have used a relation that was dropped, or 0. */
+    public long obsoleteUntil() {
+        return Math.max(droppedAt, dropped().isEmpty() ? 0 : restoredAt);
     }
 
     public long resetAt(String id) {

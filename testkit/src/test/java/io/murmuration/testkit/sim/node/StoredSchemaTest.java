@@ -8,6 +8,8 @@ import io.murmuration.core.apply.entities.EntityScan;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.apply.schema.SchemaFinding;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Payload;
@@ -22,6 +24,9 @@ import io.murmuration.machine.RowRange;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.IndexCheck;
 import io.murmuration.machine.internal.IndexSample;
+import io.murmuration.machine.internal.IndexStates;
+import io.murmuration.machine.internal.Request;
+import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import java.time.Duration;
@@ -290,6 +295,84 @@ class StoredSchemaTest {
         leader.pass(6_000); // The other members are silent.
         assertThat(count(LOWER.is("user8"))).isOne();
         assertThat(scan()).isEmpty();
+    }
+
+    private static EntityBuilder<Team> reading(Index<Member, String> index) {
+        return Entities.startingFrom(new Team(0), Join.class, Join::team)
+                .table(MEMBERS)
+                .index(index)
+                .onRows(
+                        Join.class,
+                        (team, rows, join, meta) -> Applied.of(new Team(
+                                rows.page(index.is(join.mail)).entries().size())));
+    }
+
+    @Test
+    void aFoldCannotReadAMismatchedIndexBeforeItsInvalidationIsLogged() {
+        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
+        deploy(reading(LOWER));
+        var unused = new LoneMachine(leader.machine);
+
+        assertThat(join(1, "user1")).isInstanceOf(Payload.Aborted.class);
+    }
+
+    @Test
+    void aFunctionThatFailsInACommittedStepMarksOnlyItsIndex() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 3);
+        deploy(teams(MEMBERS).index(byMail(mail -> {
+            throw new StackOverflowError();
+        })));
+        assertThat(findings()).containsExactly(SchemaFinding.Kind.INDEX_BLOCKED);
+
+        follow(new Payload.SchemaChanged("BUILD members.mail "));
+
+        assertThat(schema().stale(IndexStates.Stale.MISMATCHED)).containsExactly("members.mail");
+    }
+
+    /** Applies an entry of another leader. */
+    private void follow(Payload payload) {
+        leader.machine
+                .appliedState()
+                .fold(new Entry(new EntryId(leader.machine.applied().index() + 1, 2), 0, payload), null);
+    }
+
+    @Test
+    void aFollowerRefusesARequestsRowDuringABuildAsTheLeaderDoes() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 0);
+        join(1, "x".repeat(2_000));
+        deploy(teams(MEMBERS).index(MAIL).onAnswer(Join.class, (team, rows, join, answer, meta) -> Applied.of(team)));
+        var request = new Request<>(LoneLeader.ID, "", "other", "key", new Join("team", "a", "y".repeat(2_000)));
+
+        follow(new Payload.Proposed(1, 999, 999, leader.codec.encode(request)));
+
+        assertThat(count(MEMBERS.all())).isOne();
+    }
+
+    @Test
+    void aTableThatAwaitsItsDropLosesRowsOnlyWithTheirOwnEntity() {
+        start(teams(MEMBERS).kind("rooms", rooms()), FeatureLevel.LATEST, 1);
+        var closing = Entities.startingFrom(new Room(0), Book.class, Book::room)
+                .on(Book.class, (room, book, meta) -> Applied.of(room).delete())
+                .droppingTable("members");
+        leader.restart(Entities.startingFrom(new Team(0), Join.class, Join::team)
+                .on(Join.class, (team, join, meta) -> Applied.of(team).delete())
+                .kind("rooms", closing)
+                .build());
+
+        leader.ask(null, new Book("team"));
+        assertThat(StoredRelations.hasData(table(), "members")).isTrue();
+        join(0, "");
+        assertThat(StoredRelations.hasData(table(), "members")).isFalse();
+    }
+
+    @Test
+    void onlyAShardRefusesToRenameAnEmptyTable() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 0);
+        StoredSchema before = StoredSchema.read(table());
+        deploy(teams(PEOPLE));
+
+        assertThat(new SchemaCheck(before, StoredSchema.read(table()), schema().kinds()).refusals(table(), true))
+                .hasSize(1);
     }
 
     @Test
