@@ -206,7 +206,7 @@ final class IncompatibleReleaseIT {
         nodes.close();
 
         nodes = new AdminNodes(restored, "n1");
-        CommandRun.of("restore", backup, "--node", "n1", "--data-dir", restored.resolve("n1"))
+        CommandRun.of("restore", backup, "--members", "n1", "--node", "n1", "--data-dir", restored.resolve("n1"))
                 .exits(0);
         start("n1");
         assertNotReady(deploy("n1", shop("redeemed", false)), "table used");
