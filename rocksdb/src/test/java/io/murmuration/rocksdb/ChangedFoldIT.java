@@ -21,7 +21,10 @@ import io.murmuration.testkit.ReplayTestKit;
 import io.murmuration.testkit.jvm.JvmChild;
 import io.murmuration.testkit.jvm.JvmCluster;
 import io.murmuration.testkit.jvm.JvmNode;
+import io.murmuration.tool.data.CheckReleaseCommand;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,9 +35,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.apache.pekko.stream.javadsl.FileIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Real nodes restart with a changed fold, and each way out that their message names is taken. */
 @Tag("extended")
@@ -90,17 +95,23 @@ final class ChangedFoldIT {
     @Test
     void entitiesOnDiskStopUntilTheChangeIsAccepted() {
         Group<?> first = Group.of("wallets", wallets(1));
-        Group<?> changed = Group.of("wallets", wallets(2));
+        Group<?> changed = changedWallets();
         try (LocalCluster cluster = new LocalCluster(folder, 1)) {
             Replica<?> replica = cluster.start(1, "disk").start(first);
             join(replica.ask(new Credit("a", 100), LONG));
             join(replica.admin().snapshot(LONG));
+            join(join(replica.admin().backup(LONG))
+                    .source()
+                    .runWith(
+                            FileIO.toPath(folder.resolve("backup")),
+                            cluster.node(1).system()));
             transfer(replica);
             cluster.stop(1);
             assertThat(ReplayTestKit.check(cluster.dataDirectory(1), first).commands())
                     .isEqualTo(2);
             assertThatThrownBy(() -> ReplayTestKit.check(cluster.dataDirectory(1), changed))
                     .hasMessageContainingAll(ALARM, "the entities", "Transfer");
+            assertThat(checkRelease(cluster.dataDirectory(1))).contains(ALARM, "Differences: 1. Verdict: breaking.");
 
             Replica<?> stopped = cluster.start(1, "disk").start(changed);
             String range = alarmOf(stopped).replaceAll("(?s).*\\[\"(wallets:.*)\"].*", "$1");
@@ -242,6 +253,21 @@ final class ChangedFoldIT {
                             stream.persistenceId(), 1, Long.MAX_VALUE, event -> manifests.add(event.manifest())));
         }
         return Collections.frequency(manifests, "sn");
+    }
+
+    private static Group<?> changedWallets() {
+        return Group.of("wallets", wallets(2));
+    }
+
+    private String checkRelease(Path dataDirectory) {
+        StringWriter printed = new StringWriter();
+        new CommandLine(new CheckReleaseCommand())
+                .setOut(new PrintWriter(printed))
+                .execute(
+                        folder.resolve("backup").toString(),
+                        "--replay=" + dataDirectory,
+                        "--definition=" + getClass().getName() + ".changedWallets");
+        return printed.toString();
     }
 
     private static void transfer(GroupClient client) {
