@@ -58,7 +58,8 @@ final class FeedMutants {
                         .patch("actor/feed/ProjectionWorker.java", "target.opensFreely() &&", "false &&")
                         .withFaults(SHARDS + FEED + "RESTORE_BACKUP,LOST_MAJORITY")
                         .from(87)
-                        .caughtBy("EVENT_ONCE"),
+                        .caughtBy("EVENT_ONCE")
+                        .from(89),
                 Mutant.of(
                                 "idle shard keeps an owner that is gone",
                                 SOURCE,

@@ -36,7 +36,8 @@ final class IndexMutants {
                 Mutant.of("timer builds no entries", SOURCE, "an index from feature level 6 lacks older rows")
                         .patch("machine/internal/Maintenance.java", "index.sortKey(row.key(), row.value())", "null")
                         .withFaults(TABLES + "UPGRADE")
-                        .caughtBy("INDEX_MATCHES"),
+                        .caughtBy("INDEX_MATCHES")
+                        .from(42),
                 Mutant.of("generation forgotten too early", SOURCE, "an entity that was created again loses its rows")
                         .patch(
                                 "machine/internal/CellWriter.java",

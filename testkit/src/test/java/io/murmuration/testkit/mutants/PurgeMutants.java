@@ -40,6 +40,6 @@ final class PurgeMutants {
                                 "CompletableFuture.completedFuture(true)")
                         .withShardedEntities("PURGE,CHANGE_MEMBERS,CUT")
                         .caughtBy("PURGED")
-                        .from(10));
+                        .from(28));
     }
 }

@@ -19,7 +19,8 @@ final class SchemaMutants {
                 Mutant.of("changed index function not noticed", SOURCE, "a query misses rows")
                         .patch("actor/driver/EntityScanDriver.java", "!indices.isEmpty()", "false")
                         .withFaults(TABLES + "UPGRADE")
-                        .caughtBy("TRUE_READ", "INDEX_MATCHES"),
+                        .caughtBy("TRUE_READ", "INDEX_MATCHES")
+                        .from(27),
                 Mutant.of("missed write leaves no mark", SOURCE, "an unchanged index waits for an operator")
                         .patch("core/apply/schema/ReplicaSchema.java", "!unmaintained.isEmpty()", "false")
                         .caughtByUnitTest(SCENARIOS + "aSnapshotRemembersThatAnIndexHasMissedAWrite"),
@@ -30,7 +31,8 @@ final class SchemaMutants {
                 Mutant.of("index entries are digested", SOURCE, "a release with other indices cannot replay the log")
                         .patch("core/apply/ResultSums.java", "!localIndices ||", "true ||")
                         .withFaults(TABLES + "UPGRADE")
-                        .caughtBy("CORE"),
+                        .caughtBy("CORE")
+                        .from(6),
                 Mutant.of("description leaves the index timer", SOURCE, "two mechanisms manage the indices")
                         .patch(
                                 "core/apply/SchemaEntries.java",

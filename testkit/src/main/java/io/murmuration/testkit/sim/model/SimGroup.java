@@ -85,6 +85,11 @@ public record SimGroup(
         return EntityState.withoutTable(machine().initial()) instanceof Redeployment.SameFolds;
     }
 
+    /** Whether a built-in machine is run to change its indices without machine versions. */
+    public boolean redeploysIndices() {
+        return hasSameFolds() && !optionalIndices().isEmpty();
+    }
+
     /** Whether a release relies on dry runs to survive a fold that throws. */
     public boolean rejectsOnException() {
         return releases.stream().anyMatch(release -> release.options().rejectsOnException());

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.random;
 
+import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
@@ -51,7 +52,7 @@ final class RollingUpgrades {
         this.active = simulation.profile().has(Fault.UPGRADE);
         this.mixesLevels = active && !group.needsLatestLevel();
         SimRandom late = engine.random("stored schema");
-        this.describedFrom = group.hasSameFolds() && group.optionalIndices().isEmpty() && late.nextBoolean()
+        this.describedFrom = group.hasSameFolds() && !group.redeploysIndices() && late.nextBoolean()
                 ? late.between(0, UNDESCRIBED_TIMEOUTS * simulation.profile().timeout)
                 : 0;
         this.levels = new int[nodes];
@@ -121,6 +122,13 @@ final class RollingUpgrades {
         long timeout = simulation.profile().timeout;
         engine.later(random.around(RESTART_TIMEOUTS * timeout), "", () -> {
             if (!calm) {
+                if (simulation.group().redeploysIndices()) {
+                    // A replay from the start would build the indices with the new release's functions.
+                    simulation.replicas().stream()
+                            .filter(node -> node.hears(ActorKind.MACHINE) && random.nextBoolean())
+                            .forEach(node ->
+                                    node.post(ActorKind.GROUP, ActorKind.MACHINE, new SnapshotsMessage.TakeNow()));
+                }
                 simulation.kill(
                         random.pick(simulation.nodes()),
                         "another build is deployed",

@@ -145,8 +145,9 @@ public final class Shelves implements Workload {
         this.keys = KEYS.subList(0, random.nextInt(2, KEYS.size() + 1));
         this.shards = random.nextInt(2, 4);
         this.backlog = random.chance(0.7) ? 40 : 200;
-        this.sizes =
-                sharded || random.nextBoolean() ? List.of() : List.of(3, UNINDEXED, 3, 3, random.chance(0.7) ? 2 : 3);
+        this.sizes = sharded || random.nextBoolean()
+                ? List.of()
+                : random.chance(0.7) ? List.of(3, UNINDEXED, 3, 3, 3, 3, 2) : List.of(3, UNINDEXED, 3, 3);
     }
 
     /** The releases of a single group, oldest first. */
