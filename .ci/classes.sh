@@ -8,6 +8,7 @@ part_of() {
     case $1 in
         benchmarks/src/*/SoakIT.java) echo default ;;
         cluster-bootstrap/src/test/java/io/murmuration/bootstrap/*) echo cluster ;;
+        compatibility/*/life/*) echo operations ;;
         cluster-bootstrap/* | chaos/* | testkit/*/mutants/* | testkit/*/tla/*) echo operations ;;
         persistence/* | framework/* | sharding/* | rocksdb/* | projections/* | testkit/*) echo storage ;;
         compatibility/* | http/* | spring-boot-starter/*) echo releases ;;

@@ -1,0 +1,120 @@
+package io.murmuration.compatibility.life;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/** One service beside its model, from its first start through the steps of a plan. */
+final class Life {
+    final Random random;
+    final Builds builds;
+    final Report report;
+    final Cluster cluster;
+    final Callers callers = new Callers(this);
+    final Checks checks = new Checks(this);
+    final Operator operator = new Operator(this);
+    final Rollout rollout = new Rollout(this);
+
+    Model model = new Model();
+    /** The last release that all nodes have run. */
+    Release release;
+    /** The one before that. */
+    Release previous;
+    /** What {@link Moves#RESTORE_EARLIER} restores. */
+    Moves.Saved earlier;
+
+    private final Plan plan;
+    private int number;
+
+    private Life(Plan plan, Builds builds, Report report, Cluster cluster) {
+        this.plan = plan;
+        this.random = new Random(plan.seed());
+        this.builds = builds;
+        this.report = report;
+        this.cluster = cluster;
+        this.release = new Release().with(first -> first.replicas = plan.nodes());
+        this.previous = release;
+    }
+
+    /** A failed step, counted from 1. */
+    record Failure(int step, AssertionError error) {}
+
+    static Optional<Failure> live(Plan plan, Builds builds, Path parent) throws IOException, SQLException {
+        String storage = plan.seed() % 2 == 0 ? "heap" : "disk";
+        try (Report report = new Report();
+                Cluster cluster =
+                        new Cluster(Files.createTempDirectory(parent, "life"), plan.nodes(), storage, builds, report)) {
+            return new Life(plan, builds, report, cluster).run();
+        }
+    }
+
+    private Optional<Failure> run() {
+        log(plan);
+        int begun = 0;
+        try {
+            cluster.runAll(release);
+            operator.settle();
+            callers.write();
+            for (Step step : plan.steps()) {
+                begun++;
+                long start = System.nanoTime();
+                Moves.Saved before =
+                        restoresEarlier(begun) || (begun == 1 && restoresEarlier(0)) ? Moves.save(this) : null;
+                earlier = begun == 1 ? before : earlier;
+                perform(step);
+                earlier = before;
+                log(step + " took " + (System.nanoTime() - start) / 1_000_000 + " ms");
+            }
+            callers.write();
+            operator.settle();
+            return Optional.empty();
+        } catch (IOException | RuntimeException | AssertionError failure) {
+            String message = "The last step of "
+                    + new Plan(plan.seed(), plan.nodes(), plan.steps().subList(0, begun)) + " has failed: " + failure
+                    + "\nDeployed: " + release + "\nFindings: " + cluster.findings();
+            log(message);
+            return Optional.of(new Failure(begun, new AssertionError(message, failure)));
+        }
+    }
+
+    /** A backup takes a snapshot, so one before every step would never let a log span several releases. */
+    private boolean restoresEarlier(int step) {
+        return step < plan.steps().size() && plan.steps().get(step).variant().equals(Moves.RESTORE_EARLIER);
+    }
+
+    private void perform(Step step) throws IOException {
+        callers.write();
+        List<Node> withSnapshot = switch (step.writes()) {
+            case LOG -> List.of();
+            case SNAPSHOT -> cluster.nodes;
+            case MIXED -> List.of(anyNode());
+        };
+        withSnapshot.forEach(Node::snapshot);
+        step.variant().action().on(this);
+        operator.settle();
+        callers.retry();
+        checks.replicas();
+    }
+
+    Node anyNode() {
+        return pick(cluster.nodes);
+    }
+
+    <T> T pick(Collection<T> values) {
+        return Plan.pick(values, random);
+    }
+
+    /** Makes a name that this life has not used. */
+    int nextNumber() {
+        return ++number;
+    }
+
+    void log(Object text) {
+        System.out.println("[life " + plan.seed() + "] " + text);
+    }
+}

@@ -1,0 +1,166 @@
+package io.murmuration.compatibility.life;
+
+import static io.murmuration.compatibility.life.Waits.TIMEOUT;
+import static io.murmuration.compatibility.life.Waits.join;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.Finding;
+import io.murmuration.Murmuration;
+import io.murmuration.Replica;
+import io.murmuration.Status;
+import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.machine.Query;
+import io.murmuration.projection.Projection;
+import io.murmuration.sharding.ShardedService;
+import io.murmuration.sharding.Sharding;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A real node in this JVM. It keeps its ActorSystem while the classes and the data directory stay the same. */
+final class Node {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    final String name;
+    private final Config settings;
+    private final Builds builds;
+    private final Report report;
+
+    private MurmurationNode process;
+    private Builds.Build build;
+    private Release release;
+    private ShardedService service;
+    private Projection projection;
+
+    Node(String name, Config settings, Builds builds, Report report) {
+        this.name = name;
+        this.settings = settings;
+        this.builds = builds;
+        this.report = report;
+    }
+
+    /** Starts or restarts the service. Stop the node first to change its directory. */
+    void run(Release next, Path directory) {
+        Builds.Build wanted = builds.of(next);
+        if (projection != null) {
+            projection.close();
+        }
+        if (process != null && wanted.equals(build)) {
+            join(Sharding.get(process.system()).stop(Application.NAME));
+        } else {
+            join(stop());
+            process = launch(wanted, directory);
+        }
+        build = wanted;
+        release = next;
+        service = process.start(application().service(next));
+        projection = report.start(next.projection, service, application());
+    }
+
+    /** Stands for the rollout of a release that only renames its projection. */
+    void replaceProjection(Release next) {
+        projection.close();
+        release = next;
+        projection = report.start(next.projection, service, application());
+    }
+
+    private MurmurationNode launch(Builds.Build wanted, Path directory) {
+        Config config = ConfigFactory.parseMap(Map.of("murmuration.data-dir", directory.toString()))
+                .withFallback(ConfigFactory.parseString(wanted.configuration()))
+                .withFallback(settings);
+        ClassLoader own = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(wanted.loader());
+        try {
+            return MurmurationNode.start(config, System.err::println);
+        } finally {
+            Thread.currentThread().setContextClassLoader(own);
+        }
+    }
+
+    CompletionStage<?> stop() {
+        MurmurationNode stopping = process;
+        process = null;
+        projection = null;
+        return stopping == null ? CompletableFuture.allOf() : stopping.stop();
+    }
+
+    Release release() {
+        return release;
+    }
+
+    Application application() {
+        return build.application();
+    }
+
+    ShardedService service() {
+        return service;
+    }
+
+    Projection projection() {
+        return projection;
+    }
+
+    String url() {
+        return "http://127.0.0.1:" + settings.getInt("pekko.management.http.port");
+    }
+
+    <R> R query(Query<R> query) {
+        return join(service.query(query));
+    }
+
+    /** The replicas of shards that have started so far. */
+    List<Replica<?>> shards() {
+        return process == null
+                ? List.of()
+                : Murmuration.get(process.system()).replicas().stream()
+                        .filter(replica ->
+                                !replica.group().equals(service.definition().placementGroup()))
+                        .toList();
+    }
+
+    List<Status> statuses() {
+        return shards().stream().map(shard -> join(shard.status())).toList();
+    }
+
+    /** What {@code murmuration explain} prints, apart from the load of the test's machine. */
+    List<Finding> findings() {
+        return shards().stream()
+                .flatMap(shard -> join(shard.explain()).findings().stream())
+                .filter(finding -> finding.kind() != Finding.Kind.CPU_STARVED)
+                .toList();
+    }
+
+    boolean serves() {
+        List<Status> all = statuses();
+        return all.size() == release.shards
+                && all.stream()
+                        .allMatch(status -> status.leader() != null
+                                && status.problem() == null
+                                && status.commit() > 0
+                                && status.applied() >= status.commit());
+    }
+
+    /** Whether it may still find entities that its release cannot read. */
+    boolean isScanning() throws IOException {
+        try (InputStream in = URI.create(url() + "/murmuration/explain").toURL().openStream()) {
+            return !JSON.readTree(in).required("scanning").isEmpty();
+        }
+    }
+
+    /** Takes snapshots that hold all acknowledged writes. */
+    void snapshot() {
+        shards().forEach(Node::snapshot);
+    }
+
+    static void snapshot(Replica<?> shard) {
+        join(shard.read(state -> true));
+        join(shard.admin().snapshot(TIMEOUT));
+    }
+}
