@@ -78,7 +78,8 @@ public record Migration(String type, JacksonMigration code, int current, int sup
     CodecException failed(int from, String why, @Nullable Throwable cause) {
         return new CodecException(
                 "The migration " + code.getClass().getName() + " cannot convert version " + from + " of " + type + ": "
-                        + why + ". The stored data is unchanged; deploy a corrected migration.",
+                        + why + ". The stored data is unchanged; deploy a corrected migration. If the data was"
+                        + " imported without it, repeat the import with the node's migrations instead.",
                 cause);
     }
 }
