@@ -1,5 +1,6 @@
 package io.murmuration.compatibility.life;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import ch.qos.logback.classic.Logger;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
 final class Lives {
     static final long SEED = Long.getLong("life.seed", 1);
     static final int NODES = Integer.getInteger("life.nodes", 1);
-    static final int AT_ONCE = 4;
+    /** Idle nodes need processor time too. */
+    private static final int NODES_AT_ONCE = 6;
 
     private Lives() {}
 
@@ -38,10 +40,14 @@ final class Lives {
         var level = log.getLevel();
         log.setLevel(null); // Leaves it to test.log.level, because there are thousands of restarts.
         RocksDB.loadLibrary(); // A second thread would wait only 10 s for the first.
-        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
+        ExecutorService threads =
+                Executors.newFixedThreadPool(NODES_AT_ONCE / plans.get(0).nodes());
         try (Builds builds = new Builds(directory)) {
             List<Callable<List<AssertionError>>> lives = new ArrayList<>();
-            plans.forEach(plan -> lives.add(() -> failuresOf(plan, builds, directory)));
+            plans.stream()
+                    .filter(plan -> String.valueOf(plan.seed()).matches(System.getProperty("life.only", ".*")))
+                    .forEach(plan -> lives.add(() -> failuresOf(plan, builds, directory)));
+            assertThat(lives).as("the lives that life.only selects").isNotEmpty();
             List<AssertionError> failures = new ArrayList<>();
             for (Future<List<AssertionError>> life : threads.invokeAll(lives)) {
                 failures.addAll(life.get());

@@ -104,7 +104,7 @@ final class Moves {
                 life.builds.toolOptions(life.release, Sources.of(life.release).aliases()));
 
         Refusal refusal = Refusal.correctedBy(
-                "(?s)(?=.*Price).*migration", "Repeat the import with the node's migrations", (next, advice) -> {});
+                "(?s)(?=.*Price).*migration", "(?i)repeat the import with the node's migrations", (next, advice) -> {});
         life.cluster.nodes.forEach(
                 node -> eventually(() -> assertThat(refusal.on(node)).isPresent()));
         startFrom(life, file, life.builds.toolOptions(life.release));

@@ -57,7 +57,7 @@ record Plan(long seed, int nodes, List<Step> steps) {
                                         new Step(operation, variant, pick(List.of(Step.Writes.values()), random))))
                         .toList(),
                 random);
-        int lives = Lives.AT_ONCE;
+        int lives = 4;
         return IntStream.range(0, lives)
                 .mapToObj(n -> new Plan(
                         100 * seed + 50 + n,
