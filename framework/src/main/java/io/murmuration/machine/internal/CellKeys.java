@@ -92,6 +92,14 @@ public final class CellKeys {
         return isEntity(key) || Space.ROW.includes(key);
     }
 
+    /** Whether this cell describes other cells. A replica has more of those than the same folds have elsewhere. */
+    public static boolean isMetadata(byte[] key) {
+        return Space.CATALOG.includes(key)
+                || Space.SCHEMA.includes(key)
+                || Space.PROBLEM.includes(key)
+                || Space.STALE.includes(key);
+    }
+
     /** Names an entity or a row for people. */
     public static String describe(byte[] key) {
         if (isEntity(key)) {

@@ -122,6 +122,7 @@ public record EntityState<E>(EntitySchema<E> schema, EntityTable table) implemen
 
     private List<?> otherContents() {
         return otherCells().stream()
+                .filter(cell -> !CellKeys.isMetadata(cell.key()))
                 .map(cell -> List.of(ByteBuffer.wrap(cell.key()), cell.value()))
                 .toList();
     }

@@ -56,10 +56,10 @@ public final class States {
 
     /** Whether two states are equal, except for the entries of {@link SimGroup#optionalIndices}. */
     public static boolean areSame(Object one, Object other, SimGroup group) {
-        if (one.equals(other)) {
-            return true;
+        if (!group.hasEntities() || kinds(one).arePlain()) {
+            return one.equals(other);
         }
-        if (!group.hasEntities() || !EntityState.rewrapped(one, "").equals(EntityState.rewrapped(other, ""))) {
+        if (!EntityState.rewrapped(one, "").equals(EntityState.rewrapped(other, ""))) {
             return false;
         }
         Set<String> optional = group.optionalIndices();

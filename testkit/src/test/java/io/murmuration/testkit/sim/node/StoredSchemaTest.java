@@ -172,6 +172,16 @@ class StoredSchemaTest {
     }
 
     @Test
+    void aReplicasStateEqualsThatOfTheSameFoldsElsewhere() {
+        EntityBuilder<Team> release = teams(MEMBERS).index(MAIL);
+        start(release, FeatureLevel.LATEST, 0);
+
+        assertThat(state()).isEqualTo(release.build().initial());
+        join(1, "ann");
+        assertThat(state()).isNotEqualTo(release.build().initial());
+    }
+
+    @Test
     void aDeclarationWithoutDataDoesNotBlockARollback() {
         start(
                 teams(MEMBERS)
