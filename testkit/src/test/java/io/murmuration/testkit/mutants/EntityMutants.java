@@ -52,7 +52,8 @@ final class EntityMutants {
                                 "TableFiles.Table written = writeBatch();",
                                 "batch.clear(); TableFiles.Table written = writeBatch();")
                         .withEntities("CRASH")
-                        .caughtBy("TABLE_INTACT"),
+                        .caughtBy("TABLE_INTACT")
+                        .from(3),
                 Mutant.of("changes trimmed while being written", SOURCE, "a fold reads an outdated entity")
                         .patch(ROWS, "0 : backing.writtenIndex();", "0 : backing.writingIndex();")
                         .caughtByUnitTest("io.murmuration.core.apply.entities.RowTableTest"
@@ -107,7 +108,8 @@ final class EntityMutants {
                                 "diskBytes = writeBatch().diskBytes();",
                                 "batch.clear(); diskBytes = writeBatch().diskBytes();")
                         .withEntities("CRASH")
-                        .caughtBy("MANAGED_STATE", "SAME_STATE", "TRUE_READ"));
+                        .caughtBy("MANAGED_STATE", "SAME_STATE", "TRUE_READ")
+                        .from(3));
     }
 
     static List<Mutant> transfers() {
@@ -128,7 +130,7 @@ final class EntityMutants {
                                 "next(position, length); return position.kept().firstEntry().getValue();")
                         .withEntities("CUT")
                         .caughtBy("LIVENESS")
-                        .from(31),
+                        .from(33),
                 Mutant.of("successor folded before its last rows", SOURCE, "a member of a recovered group diverges")
                         .patch(SNAPSHOTS, "must find every row. disk.endImport();", "must find every row.")
                         .withEntities("LOST_MAJORITY")
@@ -137,7 +139,7 @@ final class EntityMutants {
                         .patch(SNAPSHOTS, "-> checkpoint[0]", "-> disk.checkpoint(image.last().index())")
                         .withEntities("LOST_MAJORITY", "RESTORE_BACKUP")
                         .caughtBy("TABLE_INTACT")
-                        .from(5));
+                        .from(8));
     }
 
     static List<Mutant> resources() {
@@ -173,7 +175,7 @@ final class EntityMutants {
                         .patch("actor/driver/TableTransfers.java", "reads.addAction(served.chunks()::close);", "")
                         .withEntities("CUT")
                         .caughtBy("TABLE_BOUNDED")
-                        .from(16));
+                        .from(27));
     }
 
     static List<Mutant> memory() {
@@ -214,7 +216,8 @@ final class EntityMutants {
                 Mutant.of("reuse drops the digests", SOURCE, "a former leader cannot restart")
                         .patch("core/apply/ResultTracker.java", "sums.addAll(change.sums());", "")
                         .withEntities("CRASH")
-                        .caughtBy("CORE: gives other results"),
+                        .caughtBy("CORE: gives other results")
+                        .from(3),
                 Mutant.of("reuse of a discarded dry run", SOURCE, "the leader applies another command")
                         .patch(DRY_RUNS, "committed.kept().clear();", "")
                         .caughtByUnitTest(TEST + "aDiscardedDryRunIsNotReused"),

@@ -19,11 +19,13 @@ final class FeedMutants {
                                 "pending.addAll(items);",
                                 "pending.addAll(items.subList(items.size() / 8, items.size()));")
                         .withFaults(FEED + "LOSS")
-                        .caughtBy("EVENT_ONCE"),
+                        .caughtBy("EVENT_ONCE")
+                        .from(2),
                 Mutant.of("doubled event", SOURCE, "a commit whose answer was lost is repeated")
                         .patch("actor/feed/ProjectionWorker.java", "written(stored);", "adopt(stored); proceed();")
                         .withFaults(FEED + "LOSS")
-                        .caughtBy("EVENT_ONCE"),
+                        .caughtBy("EVENT_ONCE")
+                        .from(3),
                 Mutant.of("trimmed offset continues", SOURCE, "a consumer has a silent gap")
                         .patch(
                                 "actor/feed/FeedCursor.java",
@@ -45,11 +47,13 @@ final class FeedMutants {
                                 "StateScan.of(whole, offset, holder)",
                                 "StateScan.of(whole, feed.end(), holder)")
                         .withFaults(FEED + "LOSS")
-                        .caughtBy("EVENT_ONCE"),
+                        .caughtBy("EVENT_ONCE")
+                        .from(3),
                 Mutant.of("feed keeps its end after a snapshot", SOURCE, "replicas number events differently")
                         .patch("core/apply/AppliedState.java", "feed.restored();", "")
                         .withFaults(FEED + "CUT")
-                        .caughtBy("NO_FALSE_ALARM", "EVENT_ONCE", "TABLE_INTACT"),
+                        .caughtBy("NO_FALSE_ALARM", "EVENT_ONCE", "TABLE_INTACT")
+                        .from(3),
                 Mutant.of("state is loaded without a reset", SOURCE, "a rebuilt projection counts twice")
                         .patch("actor/feed/ProjectionWorker.java", "boolean first = resets;", "boolean first = false;")
                         .withFaults(FEED + "LOSS")

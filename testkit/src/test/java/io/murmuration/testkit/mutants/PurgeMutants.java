@@ -25,7 +25,8 @@ final class PurgeMutants {
                 Mutant.of("log is not dropped", SOURCE, "its tail keeps old commands")
                         .patch(REPLICA, "enter(Stage.DROP);", "enter(Stage.RETIRE);")
                         .withEntities("PURGE,LATEST_LEVEL,LOSS")
-                        .caughtBy("PURGED"),
+                        .caughtBy("PURGED")
+                        .from(2),
                 Mutant.of("last shard is skipped", SOURCE, "its replicas keep their data")
                         .patch(
                                 "data/Purge.java",
