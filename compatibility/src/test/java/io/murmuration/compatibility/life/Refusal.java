@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 record Refusal(
         String cause, String advice, BiFunction<Release, MatchResult, Release> correction, Optional<Refusal> then) {
     private static final String GO_BACK = "(?i)roll (this node |that node )?back|previous release"
-            + "|deploy (the|a) release (that (applied|wrote|declares)|with version)|deploy that version|deploy a version that can";
+            + "|deploy (the|a) release (that (applied|wrote|declares)|with"
+            + " version)|deploy that version|deploy a version that can";
 
     /** A refusal whose remedy is to deploy the release that ran before. */
     static Refusal returningTo(Release deployed, String cause) {
