@@ -61,7 +61,8 @@ final class EntityMutants {
                 Mutant.of("one change too many trimmed", SOURCE, "an entity loses a command")
                         .patch(ROWS, "if (node.index() > written) { kept", "if (node.index() > written + 1) { kept")
                         .withEntities("SLOW_DISK")
-                        .caughtBy("SAME_STATE", "TRUE_READ"),
+                        .caughtBy("SAME_STATE", "TRUE_READ")
+                        .from(3),
                 Mutant.of("deletions not written", SOURCE, "a deleted entity returns")
                         .patch(
                                 ROWS,
@@ -88,7 +89,7 @@ final class EntityMutants {
                 Mutant.of("index of a checkpoint unchecked", SOURCE, "older rows are combined with newer sessions")
                         .patch(WORKING, "AppliedIndex.require(copy, checkpoint, index);", "")
                         .withEntities("DAMAGED_TABLE")
-                        .caughtBy("SAME_STATE", "TRUE_READ")
+                        .caughtBy("SAME_STATE", "TRUE_READ", "MANAGED_STATE")
                         .from(10),
                 Mutant.of("corrupt table not refilled", SOURCE, "the replica fails again and again")
                         .patch(
@@ -258,7 +259,8 @@ final class EntityMutants {
                 Mutant.of("slash in a key not escaped", SOURCE, "two entities can share a timer")
                         .patch("machine/internal/TimerKey.java", ".replace(\"/\", \"%2F\")", "")
                         .withEntities("LOSS")
-                        .caughtBy("TIMER_ONCE"),
+                        .caughtBy("TIMER_ONCE")
+                        .from(3),
                 Mutant.of("size unchecked between shards", SOURCE, "an acknowledged credit never arrives")
                         .patch(
                                 "core/apply/leader/SentCommands.java",
