@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges {@link SchemaReport}s. A member sends its own when it is asked, and repeats it while it has a stale index.
- * Reports only prompt entries, so one that is late, doubled or lost costs at most time or another build. Not
- * thread-safe.
+ * Reports only prompt entries, so one that is late, doubled or lost costs time or another build. A drop counts a report
+ * for three seconds, even if its sender is rolled back meanwhile. Not thread-safe.
  */
 final class SchemaReports {
     static final long REPEAT_NANOS = 1_000_000_000;
