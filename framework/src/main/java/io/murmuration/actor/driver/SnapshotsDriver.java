@@ -189,8 +189,9 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
                 && chunk.offset() >= MEASURED_OFFSET_MIN
                 && (tables == null || !tables.streamsState())
                 && !memory.heap().canLoad(0)) {
+            boolean downloading = core.view(now).incoming() != null;
             List<Effect> effects = core.heapFull(now);
-            if (!effects.isEmpty() && ++abandoned > ABANDONED_MAX) {
+            if (downloading && core.view(now).incoming() == null && ++abandoned > ABANDONED_MAX) {
                 throw TableFailed.heapFull();
             }
             return effects;
