@@ -78,6 +78,15 @@ final class RelationChanges {
         names.addAll(declared.relations().keySet());
         names.removeAll(stored.dropped());
         names.forEach(this::compareRelation);
+        if (described) {
+            kinds.dropping().stream()
+                    .filter(name -> !names.contains(name) && !stored.dropped().contains(name))
+                    .forEach(name -> report.add(
+                            SAFE,
+                            "The release drops the " + StoredRelations.label(name)
+                                    + ", which a group in the backup does not have."
+                                    + " Check that this is its stored name."));
+        }
         compareIndices();
     }
 
@@ -123,7 +132,10 @@ final class RelationChanges {
             }
             before.keySet().stream()
                     .filter(id -> !after.containsKey(id))
-                    .forEach(id -> report.add(SAFE, "The index " + id + " is removed, and its entries are deleted."));
+                    .forEach(id -> report.add(
+                            SAFE,
+                            "The index " + id + " is removed, and its entries are deleted."
+                                    + " If a fold has read it, first take a snapshot on every member."));
         } catch (EntityRefused undeclared) {
             report.add(BREAKING, String.valueOf(undeclared.getMessage()));
         }
@@ -154,7 +166,7 @@ final class RelationChanges {
                         (id, why) -> report.count(
                                 STEP,
                                 "Some values would block the index " + id
-                                        + ". Correct or delete them, or change its function.",
+                                        + ". Correct or delete them, or correct its function before you deploy it.",
                                 why));
     }
 

@@ -16,6 +16,13 @@ public final class IndexNotReady extends IllegalStateException {
         return Refusals.of(message, new IndexNotReady(index, message));
     }
 
+    static RuntimeException onThisReplica(String index) {
+        String message = "The command has read the index " + index + ", which this release lacks or has changed."
+                + " Start the previous release, stop reading that index in folds, take a snapshot on every member,"
+                + " and then deploy this one.";
+        return Refusals.of(message, new IndexNotReady(index, message));
+    }
+
     /** The id of the index. */
     public String index() {
         return index;

@@ -92,7 +92,8 @@ final class Admission {
             return why == null ? null : "It continues when the leader has memory for it. " + why;
         } catch (EntityRefused refused) {
             return "Correct the row, or replace the index with one of another name. "
-                    + Printable.of(String.valueOf(refused.getMessage()), REASON_CHARS_MAX);
+                    + Printable.of(String.valueOf(refused.getMessage()), REASON_CHARS_MAX)
+                            .replaceFirst("\\.?$", ".");
         }
     }
 

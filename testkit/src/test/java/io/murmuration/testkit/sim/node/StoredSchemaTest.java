@@ -310,7 +310,6 @@ class StoredSchemaTest {
     private static EntityBuilder<Team> reading(Index<Member, String> index) {
         return Entities.startingFrom(new Team(0), Join.class, Join::team)
                 .table(MEMBERS)
-                .index(index)
                 .onRows(
                         Join.class,
                         (team, rows, join, meta) -> Applied.of(new Team(
@@ -320,7 +319,7 @@ class StoredSchemaTest {
     @Test
     void aFoldCannotReadAMismatchedIndexBeforeItsInvalidationIsLogged() {
         start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
-        deploy(reading(LOWER));
+        deploy(reading(LOWER).index(LOWER));
         var unused = new LoneMachine(leader.machine);
 
         assertThat(join(1, "user1")).isInstanceOf(Payload.Aborted.class);
@@ -337,6 +336,19 @@ class StoredSchemaTest {
         follow(new Payload.SchemaChanged("BUILD members.mail "));
 
         assertThat(schema().stale(IndexStates.Stale.MISMATCHED)).containsExactly("members.mail");
+    }
+
+    @Test
+    void aCommittedFoldThatReadsARemovedIndexAsksForASnapshot() {
+        start(reading(MAIL), FeatureLevel.LATEST, 0);
+
+        assertThatThrownBy(() -> follow(new Payload.Proposed(1, 9, 9, leader.codec.encode(new Join("t", "a", "b")))))
+                .hasMessageContaining("take a snapshot on every member")
+                .isInstanceOfSatisfying(
+                        FoldFailed.class,
+                        failure -> assertThat(failure.needsSnapshot(
+                                        leader.machine.blueprint().machine().options(), leader.machine.members(), "n1"))
+                                .isTrue());
     }
 
     /** Applies an entry of another leader. */
