@@ -127,6 +127,10 @@ final class LeaderTasksDriver implements LeaderPort {
         tasks.schemaReport(member, report, host.nanos());
     }
 
+    void declares(Peer member, MachineRpc.Declares message) {
+        tasks.declares(member, message, host.nanos());
+    }
+
     void keySpace(Peer member, long bytes) {
         tasks.keySpace(member, bytes);
     }

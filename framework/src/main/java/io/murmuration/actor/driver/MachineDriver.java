@@ -333,6 +333,10 @@ public final class MachineDriver implements Port {
             leading.schemaReport(wire.from(), report);
             return List.of();
         }
+        if (wire.body() instanceof MachineRpc.Declares message && replica.owns(wire)) {
+            leading.declares(wire.from(), message);
+            return List.of();
+        }
         if (wire.body() instanceof MachineRpc.KeySpace space && replica.owns(wire)) {
             leading.keySpace(wire.from(), space.bytes());
             return List.of();

@@ -81,6 +81,14 @@ final class LogFormats {
                         (out, report) -> out.number(report.bytes()),
                         in -> new MachineRpc.KeySpace(in.number())),
                 Format.first(
+                        "md",
+                        MachineRpc.Declares.class,
+                        (out, message) -> {
+                            out.list(message.relations(), BinaryOutput::text);
+                            out.flag(message.asks());
+                        },
+                        in -> new MachineRpc.Declares(in.list(BinaryInput::text), in.flag())),
+                Format.first(
                         "ms",
                         MachineRpc.SchemaReport.class,
                         (out, report) -> {

@@ -93,7 +93,7 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
         probe().whenComplete((serves, failure) -> {
             if (failure == null && serves) {
                 ready.complete(null);
-            } else if (failure != null && RefusalCause.of(failure.getMessage()) == RefusalCause.INCOMPATIBLE_RELEASE) {
+            } else if (failure != null && endsTheWait(String.valueOf(failure.getMessage()))) {
                 readiness.set(null);
                 ready.completeExceptionally(new IllegalStateException(failure.getMessage()));
             } else {
@@ -104,6 +104,13 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
                                 settings.electionTimeout().toNanos() / 2);
             }
         });
+    }
+
+    /** A member with a suitable release must keep running, because the rollback of the others needs its vote. */
+    private boolean endsTheWait(String failure) {
+        return RefusalCause.of(failure) == RefusalCause.INCOMPATIBLE_RELEASE
+                && (!(this instanceof GatewayReplica<?>)
+                        || failure.startsWith(IncompatibleReleases.subject(settings.node())));
     }
 
     /** Finds out whether requests can be served now. */

@@ -50,8 +50,13 @@ final class IncompatibleReleases {
         this.toOtherGateway = toOtherGateway;
     }
 
+    /** How the cause of a node begins. */
+    static String subject(String node) {
+        return "The release on " + node + " ";
+    }
+
     void report(GatewayMessage.Incompatible report) {
-        own = "The release on " + node + " " + Refusals.INCOMPATIBLE_RELEASE + " " + report.why();
+        own = subject(node) + Refusals.INCOMPATIBLE_RELEASE + " " + report.why();
         ownUntilIndex = report.index();
         machine = report.stops() ? null : machine;
     }

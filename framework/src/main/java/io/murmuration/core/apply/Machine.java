@@ -237,6 +237,11 @@ public final class Machine<S> {
         readsFrom = commit;
     }
 
+    /** {@return whether entries that were committed before a restart are still to be applied} */
+    public boolean isReplaying() {
+        return applied().index() < readsFrom;
+    }
+
     /**
      * Responds to Election's health probe.
      *

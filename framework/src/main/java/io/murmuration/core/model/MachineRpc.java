@@ -39,6 +39,14 @@ public sealed interface MachineRpc extends Rpc {
     record KeySpace(long bytes) implements MachineRpc {}
 
     /**
+     * Names the tables and kinds of the sender's release. It expires unless it is repeated. Needs
+     * {@link FeatureLevel#KEPT_WORK}.
+     *
+     * @param asks whether the other members should send theirs
+     */
+    record Declares(List<String> relations, boolean asks) implements MachineRpc {}
+
+    /**
      * Tells the leader what the sender's release declares, and which of its indices are stale. Needs
      * {@link FeatureLevel#KEPT_WORK}.
      *

@@ -60,6 +60,9 @@ public interface Cells extends EntityTable {
         return this;
     }
 
+    /** In a dry run, refuses the current fold if another member lacks a table or kind that it uses. */
+    default void requireOnAllMembers(String relation) {}
+
     /** In a dry run, has the leader log a warning about the current fold. It never affects a result. */
     default void warn(String sentence) {}
 

@@ -288,6 +288,7 @@ public final class EntityRows implements Rows {
         if (!table.kind().equals(kind.name())) {
             throw Refusals.of("The table " + name + " belongs to another kind of entity. Send that entity a request.");
         }
+        cells().requireOnAllMembers(name);
         return table;
     }
 

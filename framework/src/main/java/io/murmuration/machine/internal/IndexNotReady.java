@@ -1,30 +1,37 @@
 package io.murmuration.machine.internal;
 
-/** The cause of a refusal that ends when an index has been built. */
+/** The cause of a refusal that ends when an index has been built, or all members declare a table or kind. */
 public final class IndexNotReady extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    private final String index;
+    private final String awaited;
 
-    private IndexNotReady(String index, String message) {
+    private IndexNotReady(String awaited, String message) {
         super(message);
-        this.index = index;
+        this.awaited = awaited;
     }
 
     static RuntimeException refusal(String index, String problem) {
         String message = problem + " " + Refusals.INDEX_NOT_READY;
-        return Refusals.of(message, new IndexNotReady(index, message));
+        return Refusals.of(message, new IndexNotReady("the index " + index, message));
     }
 
     static RuntimeException onThisReplica(String index) {
         String message = "The command has read the index " + index + ", which this release lacks or has changed."
                 + " Start the previous release, stop reading that index in folds, take a snapshot on every member,"
                 + " and then deploy this one.";
-        return Refusals.of(message, new IndexNotReady(index, message));
+        return Refusals.of(message, new IndexNotReady("the index " + index, message));
     }
 
-    /** The id of the index. */
-    public String index() {
-        return index;
+    /** Refuses a fold that uses a table or kind. */
+    public static RuntimeException undeclaredOn(String members, String relation) {
+        String label = StoredRelations.label(relation);
+        String message = "The " + label + " is not declared on " + members + ". " + Refusals.NOT_ON_ALL_MEMBERS;
+        return Refusals.of(message, new IndexNotReady("the " + label, message));
+    }
+
+    /** What a timer waits for. */
+    public String awaited() {
+        return awaited;
     }
 }

@@ -106,9 +106,11 @@ public final class Kind {
 
     /** Looks up an entity by its valid key. */
     public EntityTable.Slot slot(EntityTable table, String entity) {
-        return name.isEmpty()
-                ? table.slot(entity)
-                : new CellSlot((Cells) table, ((Cells) table).cell(CellKeys.entity(name, entity)));
+        if (name.isEmpty()) {
+            return table.slot(entity);
+        }
+        ((Cells) table).requireOnAllMembers(entities.name());
+        return new CellSlot((Cells) table, ((Cells) table).cell(CellKeys.entity(name, entity)));
     }
 
     private record CellSlot(Cells cells, Cell cell) implements EntityTable.Slot {

@@ -207,6 +207,11 @@ public final class Kinds implements Function<Object, String> {
         return byIndex.keySet();
     }
 
+    /** The stored names of all tables and kinds. */
+    public Set<String> relations() {
+        return new TreeSet<>(storedNames.values());
+    }
+
     /** Whether a relation with this stored name is declared. */
     public boolean declares(String relation) {
         return relation.equals(storedNames.get(relation));

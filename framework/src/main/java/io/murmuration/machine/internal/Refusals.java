@@ -33,6 +33,9 @@ public final class Refusals {
     /** Ends the refusal of an index that is still to be built. */
     public static final String INDEX_NOT_READY = "Retry when the index is complete.";
 
+    /** Ends the refusal of a table or kind that a member lacks. */
+    public static final String NOT_ON_ALL_MEMBERS = "Retry when all members run a release that declares it.";
+
     /** Begins the report of a stale or missing entry. */
     public static final String INDEX_MISMATCH = "An index does not match its rows:";
 

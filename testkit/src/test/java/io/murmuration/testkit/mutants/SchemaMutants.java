@@ -49,6 +49,9 @@ final class SchemaMutants {
                 Mutant.of("late schema report heeded", SOURCE, "it undoes a rebuild")
                         .patch("core/apply/leader/SchemaReports.java", "report.applied() >= schema.resetAt(id)", "true")
                         .caughtByUnitTest(SCENARIOS + "lateAndDoubledReportsDoNotUndoARebuild"),
+                Mutant.of("fold uses a kind that a member lacks", SOURCE, "one timer stops a majority")
+                        .patch("core/apply/leader/RelationSupport.java", "!last.relations().contains(name)", "false")
+                        .caughtByUnitTest(SCENARIOS + "anOldLeaderParksTheTimersOfAKindThatItsFollowersDrop"),
                 Mutant.of("build ignores a member without the index", SOURCE, "it is built and discarded endlessly")
                         .patch("core/apply/leader/SchemaPlanner.java", "reports.anyLacks(id, now)", "false")
                         .caughtByUnitTest(SCENARIOS + "anIndexIsDiscardedWhileAMemberLacksItAndThenBuiltAgain"),

@@ -51,8 +51,9 @@ public final class RowTable implements Cells, StoredRows {
      * What a table tells the leader during dry runs.
      *
      * @param beforeRead receives the name of each entity and row that is used, and may refuse it
+     * @param relations likewise for each table and further kind
      */
-    public record Guard(Consumer<String> beforeRead, Consumer<String> warnings) {}
+    public record Guard(Consumer<String> beforeRead, Consumer<String> relations, Consumer<String> warnings) {}
 
     /** What all versions of a table share. */
     private record Context(
@@ -397,6 +398,13 @@ public final class RowTable implements Cells, StoredRows {
     @Override
     public boolean isDryRun() {
         return context.guard() != null;
+    }
+
+    @Override
+    public void requireOnAllMembers(String relation) {
+        if (context.guard() != null) {
+            context.guard().relations().accept(relation);
+        }
     }
 
     @Override

@@ -151,7 +151,7 @@ final class Admission {
         String why = ReplyLimits.truncated(
                 "The fold for " + failure.command() + " threw " + FoldFailed.describe(thrown) + ".");
         if (thrown.getCause() instanceof IndexNotReady building && state.rules().keepsWork()) {
-            return new Refusal(FailureCause.INDEX_NOT_READY, why, failure).awaiting("the index " + building.index());
+            return new Refusal(FailureCause.INDEX_NOT_READY, why, failure).awaiting(building.awaited());
         }
         if (Refusals.isOfInput(thrown)) {
             return new Refusal(FailureCause.INVALID_ROWS, why, failure);

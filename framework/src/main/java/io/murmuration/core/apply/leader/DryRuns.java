@@ -34,7 +34,7 @@ final class DryRuns {
     private final Blueprint<?> blueprint;
     private final AppliedState<?> committed;
     private final SentCommands sent;
-    private final WithheldEntities withheld;
+    private final RowTable.Guard guard;
     private final LeaderPort port;
     private final BiConsumer<Payload.EffectCompleted, Refusal> resultRefused;
     private HeapQuota room = HeapQuota.UNLIMITED;
@@ -53,14 +53,14 @@ final class DryRuns {
             Blueprint<?> blueprint,
             AppliedState<?> committed,
             SentCommands sent,
-            WithheldEntities withheld,
+            RowTable.Guard guard,
             LeaderPort port,
             BiConsumer<Payload.EffectCompleted, Refusal> resultRefused) {
         this.resultRefused = resultRefused;
         this.blueprint = blueprint;
         this.committed = committed;
         this.sent = sent;
-        this.withheld = withheld;
+        this.guard = guard;
         this.port = port;
     }
 
@@ -105,7 +105,7 @@ final class DryRuns {
         if (request != null && state != null) {
             RowTable table = state.table();
             if (table != null) {
-                state.replaceTable(table.guardedBy(new RowTable.Guard(withheld::requireReadable, port::warn)));
+                state.replaceTable(table.guardedBy(guard));
             }
             copy = new SpeculativeState(state, result.mutable, committed, sent, room);
         }

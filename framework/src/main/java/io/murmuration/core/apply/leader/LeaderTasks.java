@@ -5,6 +5,7 @@ import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
@@ -46,6 +47,7 @@ public final class LeaderTasks {
     private final Deliveries deliveries;
     private final ManagedObserver observer;
     private final @Nullable SchemaReports reports;
+    private final @Nullable RelationSupport relations;
     /** Bounded by the outstanding firings and the backlog's keys. */
     private final List<Payload> unsent = new ArrayList<>(0);
 
@@ -75,11 +77,13 @@ public final class LeaderTasks {
         this.pressure = new KeyPressure(state, options);
         this.port = port;
         this.deliveries = new Deliveries(machine.blueprint(), state, limits, port);
+        this.relations = state.schema() == null ? null : new RelationSupport(state, state.schema(), port);
         this.dryRuns = new DryRuns(
                 machine.blueprint(),
                 state,
                 limits.sent(),
-                withheld,
+                new RowTable.Guard(
+                        withheld::requireReadable, relations == null ? any -> {} : relations::require, port::warn),
                 port,
                 (completed, refusal) -> deliveries.resultRefused(completed, refusal, steppedAt));
         this.reports = state.schema() == null ? null : new SchemaReports(state, state.schema(), port);
@@ -139,6 +143,13 @@ public final class LeaderTasks {
         }
         if (planner != null) {
             planner.reconsider();
+        }
+    }
+
+    /** Another node announces its tables and kinds. */
+    public void declares(Peer from, MachineRpc.Declares message, long now) {
+        if (relations != null) {
+            relations.receive(from, message, now);
         }
     }
 
@@ -218,6 +229,9 @@ public final class LeaderTasks {
         if (reports != null) {
             reports.step(now);
         }
+        if (relations != null && !machine.isReplaying()) {
+            relations.step(term != 0 && term == state.applied().term(), now);
+        }
         dryRuns.step(options.refusesKeys() ? retention.wanted().bytes() : 0);
         if (dryRuns.isCopying()) {
             machine.pauseForCopy(true);
@@ -281,6 +295,7 @@ public final class LeaderTasks {
         long schemaAt = Deadline.earlier(
                 reports == null ? Deadline.NEVER : reports.wakeAt(),
                 planner == null ? Deadline.NEVER : planner.wakeAt());
+        schemaAt = relations == null ? schemaAt : Deadline.earlier(schemaAt, relations.wakeAt());
         return ticks == null
                 ? schemaAt
                 : Deadline.earlier(

@@ -65,7 +65,9 @@ public final class ReplicaSchema {
             Set<String> substitutes,
             Map<String, String> indices,
             Set<String> dropping,
-            Set<String> dropped) {}
+            Set<String> dropped,
+            Set<String> undescribed,
+            boolean otherRelations) {}
 
     public ReplicaSchema(StateMachine<?> machine, Codec codec, EntityStore store) {
         this.machine = machine;
@@ -202,13 +204,17 @@ public final class ReplicaSchema {
                     .forEach(dropping::add);
             dropping.removeIf(
                     name -> !check.drops(name) || check.stored().dropped().contains(name));
+            Set<String> undescribed = kinds.relations();
+            undescribed.removeAll(check.stored().relations().keySet());
             comparison = new Comparison(
                     stored,
                     stored && check.next().text().equals(check.stored().text()),
                     check.substitutes(),
                     check.declared().indices(),
                     dropping,
-                    check.stored().dropped());
+                    check.stored().dropped(),
+                    undescribed,
+                    !kinds.relations().equals(check.stored().relations().keySet()));
         }
         return comparison;
     }
@@ -281,6 +287,16 @@ public final class ReplicaSchema {
     /** The relations that this release asks to drop, and that are still there. */
     public Set<String> dropping() {
         return comparison().dropping();
+    }
+
+    /** The declared relations that the description lacks. */
+    public Set<String> undescribed() {
+        return comparison().undescribed();
+    }
+
+    /** Whether this release declares more or fewer relations than the description has. */
+    public boolean hasOtherRelations() {
+        return comparison().otherRelations();
     }
 
     public Set<String> dropped() {

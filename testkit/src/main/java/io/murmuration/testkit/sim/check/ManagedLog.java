@@ -37,6 +37,7 @@ import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.RuledCells;
 import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.model.SimGroup;
+import io.murmuration.testkit.sim.model.States;
 import io.murmuration.testkit.sim.node.EventFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -379,7 +380,7 @@ final class ManagedLog {
             require(
                     keepsWork()
                             && group.hasRows()
-                            && (scarceMemory || throwsInAny(entry, (Command<?>) timer.command())),
+                            && (scarceMemory || relationsDiffer() || throwsInAny(entry, (Command<?>) timer.command())),
                     Invariant.TIMER_ONCE,
                     () -> entry.id() + " parks " + timer + " as " + waitsFor + " without a cause.");
         } else {
@@ -594,12 +595,26 @@ final class ManagedLog {
             requireThrows(entry, (Command<?>) group.codec().decode(command));
         } else if (aborted != null && keepsWork() && aborted.why().endsWith(Refusals.INDEX_NOT_READY)) {
             requireThrows(entry, (Command<?>) group.codec().decode(command));
+        } else if (aborted != null && aborted.why().endsWith(Refusals.NOT_ON_ALL_MEMBERS)) {
+            require(
+                    relationsDiffer(),
+                    Invariant.BACKLOG_BOUND,
+                    () -> entry.id() + " was refused, although all releases have the same tables and kinds.");
         } else if (aborted != null && !(scarceMemory && aborted.why().startsWith(GrowthCheck.REFUSAL))) {
             require(
                     model.backlog() > 0 || model.timers().stream().anyMatch(timer -> timer.waitsFor() != null),
                     Invariant.BACKLOG_BOUND,
                     () -> entry.id() + " was refused, although no effect awaited delivery.");
         }
+    }
+
+    private boolean relationsDiffer() {
+        return group.hasEntities()
+                && group.releases().stream()
+                                .map(release -> States.kinds(release.initial()).relations())
+                                .distinct()
+                                .count()
+                        > 1;
     }
 
     private boolean throwsInAny(Entry entry, Command<?> command) {

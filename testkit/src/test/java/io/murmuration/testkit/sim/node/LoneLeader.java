@@ -181,6 +181,10 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         step();
     }
 
+    void receive(Peer from, MachineRpc.Declares message) {
+        tasks.declares(from, message, millis * MILLI);
+    }
+
     void step() {
         tasks.step(millis * MILLI, millis);
     }

@@ -12,6 +12,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.request.SystemCommand;
@@ -179,6 +180,52 @@ class StoredSchemaTest {
         assertThat(state()).isEqualTo(release.build().initial());
         join(1, "ann");
         assertThat(state()).isNotEqualTo(release.build().initial());
+    }
+
+    private void announce(Peer member, String... relations) {
+        leader.receive(member, new MachineRpc.Declares(List.of(relations), false));
+    }
+
+    @Test
+    void aFoldWaitsUntilTheMembersDeclareItsNewTable() {
+        start(teamsWithoutRows(), FeatureLevel.LATEST, 0);
+        leader.restart(teams(MEMBERS).build());
+        assertThat(leader.told).contains(new MachineRpc.Declares(List.of("/", "members"), true));
+        assertThat(join(1, "a").toString()).contains("The table members is not declared on a majority");
+
+        announce(LoneLeader.SECOND, "/", "members");
+        announce(LoneLeader.THIRD, "/");
+        assertThat(join(1, "a").toString()).contains("The table members is not declared on n3");
+
+        leader.pass(3_000); // That member is down.
+        assertThat(join(1, "a")).isInstanceOf(Payload.Proposed.class);
+    }
+
+    @Test
+    void aTimerIsParkedWhileAMemberLacksItsKind() {
+        start(
+                teams(MEMBERS)
+                        .kind(
+                                "rooms",
+                                Entities.startingFrom(new Room(0), Book.class, Book::room)
+                                        .on(
+                                                Book.class,
+                                                (room, book, meta) -> Applied.of(new Room(room.seats + 1))
+                                                        .schedule(
+                                                                "end",
+                                                                Duration.ofSeconds(room.seats == 0 ? 1 : 1_000),
+                                                                book))),
+                FeatureLevel.LATEST,
+                0);
+        leader.ask(null, new Book("r"));
+
+        announce(LoneLeader.THIRD, "/", "members");
+        leader.pass(2_000);
+
+        assertThat(leader.machine.managed().timers().get(0).hold()).isInstanceOf(ManagedState.Parked.class);
+        assertThat(join(1, "a")).isInstanceOf(Payload.Proposed.class);
+        leader.pass(10_000);
+        assertThat(state().kind("rooms", Room.class).find("r")).contains(new Room(2));
     }
 
     @Test

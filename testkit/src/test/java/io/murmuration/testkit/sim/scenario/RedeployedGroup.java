@@ -16,6 +16,7 @@ import io.murmuration.testkit.sim.engine.EngineGroup;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.model.SimGroup;
+import io.murmuration.testkit.sim.model.States;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.EntityReads;
 import io.murmuration.testkit.sim.node.IndexChecks;
@@ -118,7 +119,8 @@ final class RedeployedGroup extends EngineGroup {
         pass(10);
         for (SimNode node : running()) {
             assertThat(IndexChecks.whyUnsettled(node)).isNull();
-            assertThat(node.state()).isEqualTo(leader().state());
+            assertThat(States.contents(node.state(), any -> true))
+                    .isEqualTo(States.contents(leader().state(), any -> true));
             checker.managed().compare(node);
         }
     }

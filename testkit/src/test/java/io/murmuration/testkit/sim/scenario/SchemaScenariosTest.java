@@ -201,6 +201,27 @@ final class SchemaScenariosTest {
     }
 
     @Test
+    void anOldLeaderParksTheTimersOfAKindThatItsFollowersDrop() {
+        SimNode leader = group.leader();
+        group.ask(new Arm("a", 10));
+        group.snapshot();
+        for (SimNode node : group.nodes()) {
+            if (!node.equals(leader)) {
+                group.deploy(DROPPING, List.of(node));
+                group.pass(2);
+            }
+        }
+
+        group.pass(15);
+
+        group.ask(new Open());
+        assertThat(leader.managed().timers().get(0).hold()).isInstanceOf(ManagedState.Parked.class);
+        group.deploy(DROPPING, List.of(leader));
+        group.settle();
+        assertThat(leader.managed().timers()).isEmpty();
+    }
+
+    @Test
     void theNextLeaderFinishesDroppingATableAndAKindWithTimers() {
         dropAcrossAFailover(false);
     }
