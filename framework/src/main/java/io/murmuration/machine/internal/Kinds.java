@@ -48,7 +48,7 @@ public final class Kinds implements Function<Object, String> {
                     Stream.of(current, stored).distinct().forEach(name -> addOnce(storedNames, "name", name, stored)));
         }
         for (String name : dropping) {
-            if (storedNames.containsKey(name)) {
+            if (name.equals(storedNames.get(name))) {
                 throw new IllegalArgumentException(
                         "The " + StoredRelations.label(name) + " is both declared and dropped; remove one of the two.");
             }
@@ -215,6 +215,11 @@ public final class Kinds implements Function<Object, String> {
     /** Whether a relation with this stored name is declared. */
     public boolean declares(String relation) {
         return relation.equals(storedNames.get(relation));
+    }
+
+    /** Whether this is the current name of a relation that is stored under another. */
+    boolean hasAlias(String relation) {
+        return storedNames.containsKey(relation) && !declares(relation);
     }
 
     /** Whether a relation declares an index. */

@@ -34,7 +34,7 @@ public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kind
         stored.relations().forEach((name, part) -> {
             Part now = declared.relations().get(name);
             if (differences.containsKey(name)) {
-                if (StoredRelations.hasData(cells, name) || (sharded && looksRenamed(name))) {
+                if (StoredRelations.hasData(cells, name) || (sharded && !kinds.hasAlias(name) && looksRenamed(name))) {
                     all.add(differences.get(name));
                 }
             } else if (now != null
@@ -91,7 +91,8 @@ public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kind
 
     private @Nullable String difference(String name, Part part) {
         Part now = declared.relations().get(name);
-        if (now != null && now.owner().equals(part.owner())) {
+        // A table follows a kind that gains an alias, for which the kind's own data decides.
+        if (now != null && (now.owner().equals(part.owner()) || kinds.hasAlias(part.owner()))) {
             return null;
         }
         if (!StoredRelations.isKind(name)) {

@@ -51,8 +51,12 @@ public final class StoredRelations {
 
     /** Whether a relation has entities or rows, or awaits answers. */
     public static boolean hasData(Cells cells, String name) {
-        return first(cells, name) != null
-                || (isKind(name) && cells.scanPrefix(Space.PENDING.key(name.substring(1)), any -> false) != null);
+        return first(cells, name) != null || awaitsAnswers(cells, name);
+    }
+
+    /** Whether a relation is a kind with pending requests. */
+    public static boolean awaitsAnswers(Cells cells, String name) {
+        return isKind(name) && cells.scanPrefix(Space.PENDING.key(name.substring(1)), any -> false) != null;
     }
 
     /** Whether {@link #erase} has anything left to do. */

@@ -119,7 +119,7 @@ final class SchemaPlanner {
             ask(now);
         }
         for (String name : schema.dropping()) {
-            if (reports.allConfirm(report -> report.dropping().contains(name), now)) {
+            if (reports.allConfirm(report -> report.dropping().contains(name), now) && !dropLosesRequests()) {
                 return new SchemaChange(Step.DROP, name);
             }
             ask(now);
@@ -144,6 +144,13 @@ final class SchemaPlanner {
                 + Remedy.command("rebuild-index " + id, state.blueprint().group()) + ".";
         port.warn("the index " + id + " is invalid (" + why + ")");
         return new SchemaChange(Step.DISCARD, id, why);
+    }
+
+    /** Only a rollback could deliver them, and a drop would rule that out. */
+    private boolean dropLosesRequests() {
+        return state.managed().effects.count() > 0
+                && schema.dropping().stream()
+                        .anyMatch(name -> StoredRelations.awaitsAnswers(Objects.requireNonNull(state.table()), name));
     }
 
     private boolean mayBegin(String id, long now) {

@@ -167,7 +167,10 @@ public final class ReplicaSchema {
             kinds.requireDeclared(store.table());
             return List.of();
         } catch (EntityRefused undeclared) {
-            return List.of(String.valueOf(undeclared.getMessage()));
+            return Stream.concat(
+                            undeclaredData().stream().map(SchemaCheck::undeclared),
+                            Stream.of(String.valueOf(undeclared.getMessage())))
+                    .toList();
         }
     }
 

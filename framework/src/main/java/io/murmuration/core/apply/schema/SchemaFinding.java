@@ -28,7 +28,8 @@ public record SchemaFinding(Kind kind, String sentence) {
             } else if (schema.dropping().contains(name)) {
                 all.add(new SchemaFinding(
                         Kind.PENDING,
-                        label + " is dropped once all members are running and ask for that, at feature level 7."));
+                        label + " is dropped once all members are running and ask for that, at feature level 7."
+                                + " The undelivered requests of a dropped kind delay that."));
             } else {
                 all.add(new SchemaFinding(
                         Kind.UNDECLARED_DATA, SchemaCheck.undeclared(name) + " Until then, its data is kept."));

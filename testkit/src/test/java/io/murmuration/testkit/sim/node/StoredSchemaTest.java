@@ -260,6 +260,44 @@ class StoredSchemaTest {
     }
 
     @Test
+    void anAliasThatWasForgottenAtTheFirstDescriptionCanBeAdded() {
+        start(rooms().kind("teams", teams(MEMBERS)), FeatureLevel.CHECKED_REPLAY, 3);
+        deploy(rooms().kind("squads", teams(MEMBERS)));
+        leader.commit(new Payload.MembersSet(leader.machine.members().withFeatureLevel(FeatureLevel.LATEST)));
+        leader.pass(1);
+        StoredSchema mistaken = StoredSchema.read(table());
+
+        deploy(rooms().kind("squads", "teams", teams(MEMBERS)));
+
+        assertThat(state().kind("squads", Team.class).size()).isOne();
+        assertThat(findings()).isEmpty();
+        assertThat(new SchemaCheck(mistaken, StoredSchema.read(table()), schema().kinds()).refusals(table(), true))
+                .isEmpty();
+    }
+
+    @Test
+    void aKindIsNotDroppedWhileItsRequestIsUndelivered() {
+        start(
+                teams(MEMBERS)
+                        .kind(
+                                "rooms",
+                                Entities.startingFrom(new Room(0), Book.class, Book::room)
+                                        .on(
+                                                Book.class,
+                                                (room, book, meta) ->
+                                                        Applied.of(new Room(1)).request("k", new Join("t", "a", "b")))
+                                        .onAnswer(Join.class, (room, rows, join, answer, meta) -> Applied.of(room))),
+                FeatureLevel.LATEST,
+                0);
+        leader.handler = effect -> new IllegalStateException("undelivered");
+        leader.ask(null, new Book("r"));
+
+        deploy(teams(MEMBERS).droppingKind("rooms"));
+
+        assertThat(StoredRelations.in(table())).contains("/rooms");
+    }
+
+    @Test
     void aDropWaitsForEveryMemberAndCannotBeRolledBack() {
         startWithRooms(FeatureLevel.LATEST);
         leader.restart(teamsWithoutRows()
