@@ -196,6 +196,19 @@ final class KeptWorkTest {
     }
 
     @Test
+    void anIndexBuildLeavesMemoryForCallers() {
+        LeaderScript leader = leader(Trait.TABLES);
+        leader.run("b", "fill *200 20", "timer t 0 > add 1, texts");
+        leader.fillHeap(90);
+        leader.activate(FeatureLevel.LATEST, 1);
+        leader.pass(20_000);
+        leader.run("c", "add 1, put p");
+
+        assertThat(leader.valueOf("b")).as("the reader of the index").isZero();
+        assertThat(leader.valueOf("c")).isOne();
+    }
+
+    @Test
     void anIndexBuildResumesWhenMemoryIsFree() {
         LeaderScript leader = leader(Trait.TABLES);
         leader.run("b", "fill *200 20", "timer t 0 > add 1, texts");

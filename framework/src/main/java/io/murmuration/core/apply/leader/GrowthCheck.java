@@ -114,6 +114,10 @@ public final class GrowthCheck {
     @Nullable
     String checkBuild(AppliedState<?> before, RowTable after) {
         long growth = HeapData.of(after) - HeapData.of(before.table());
+        if (growth > 0 && room.isNearlyFull()) {
+            return "The rest of the budget is kept for commands. Raise the heap, keep the entities on disk, or"
+                    + " remove the index.";
+        }
         String why = growth > 0 ? room.growTo(HeapData.of(before) + growth) : null;
         duplicatedBytes += why == null ? Math.max(0, growth) : 0;
         return why;
