@@ -103,7 +103,7 @@ public final class AppliedState<S> {
             throw SchemaEntries.explained(failure, this, next.index());
         }
         if (schema != null && schema.misplaces(change.edits())) {
-            throw FoldFailed.misreads(blueprint.group(), next.index(), schema.suspects(), null);
+            throw FoldFailed.misreads(blueprint.group(), next.index(), schema.suspects(any -> true), null);
         }
         return change;
     }

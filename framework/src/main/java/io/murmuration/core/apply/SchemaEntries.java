@@ -94,9 +94,19 @@ public final class SchemaEntries {
         boolean unrelated = failure instanceof FoldFailed fold
                 && fold.foldThrew()
                 && (!(fold.getCause() instanceof EntityRefused) || fold.isOfThisReplica());
-        List<String> suspects = schema == null || unrelated ? List.of() : schema.suspects();
-        return suspects.isEmpty()
-                ? failure
-                : FoldFailed.misreads(state.blueprint().group(), index, suspects, failure);
+        // A command goes with its kind, but not with a table.
+        boolean undecodable = failure instanceof FoldFailed fold && !fold.foldThrew();
+        List<String> causes = new ArrayList<>(
+                schema == null || unrelated
+                        ? List.of()
+                        : schema.suspects(name -> !undecodable || StoredRelations.isKind(name)));
+        if (causes.isEmpty()) {
+            return failure;
+        }
+        causes.add(
+                failure instanceof FoldFailed fold
+                        ? "This may explain another failure. " + fold.problem()
+                        : "This may explain why a replay has other results, unless a fold has changed.");
+        return FoldFailed.misreads(state.blueprint().group(), index, causes, failure);
     }
 }

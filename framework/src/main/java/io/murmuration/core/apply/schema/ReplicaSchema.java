@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -175,11 +176,13 @@ public final class ReplicaSchema {
     }
 
     /** The differences that explain why this release fails at an entry, although they concern no data before it. */
-    public List<String> suspects() {
+    public List<String> suspects(Predicate<String> relations) {
         SchemaCheck check = check();
-        List<String> all = new ArrayList<>(check.differences().values());
+        Map<String, String> differences = check.differences();
+        differences.keySet().removeIf(relations.negate());
+        List<String> all = new ArrayList<>(differences.values());
         check.stored().relations().keySet().stream()
-                .filter(check::drops)
+                .filter(relations.and(check::drops))
                 .forEach(name -> all.add("This release drops the " + StoredRelations.label(name)
                         + ", which commands in the log may still use."
                         + " Start the previous release, stop using it, run " + Remedy.command("snapshot")
