@@ -180,19 +180,22 @@ final class RowsIT {
     @Test
     void theLogKeepsNoCommandOfADroppedTableForNewMembers() {
         String tail = "-Dmurmuration.tail-bytes-max=64MiB";
-        cluster = new LocalCluster(folder, 1);
-        var first = start(1, books(), tail);
-        join(first.ask(new Write("a", 0, 10, 1), LONG));
-        join(first.ask(new Rename("a", "x".repeat(50_000)), LONG));
-        join(first.admin().snapshot(LONG));
-        assertThat(join(first.status()).logBytes()).isGreaterThan(50_000);
+        cluster = new LocalCluster(folder, 2);
+        var members = List.of(start(1, books(), tail), start(2, books(), tail));
+        join(members.get(0).ask(new Write("a", 0, 10, 1), LONG));
+        for (var member : members) {
+            join(member.query(new Title("a"), LONG));
+            join(member.admin().snapshot(LONG));
+        }
+        var release = Entities.startingFrom(new Book(""), Rename.class, Rename::book)
+                .on(Rename.class, (book, rename, meta) -> Applied.of(new Book(rename.title())))
+                .droppingTable("lines");
+        // A restart also lowers logBytes, so the member that is measured restarts first.
+        var dropping = start(1, release, tail);
+        join(dropping.ask(new Rename("a", "x".repeat(50_000)), LONG));
+        assertThat(join(dropping.status()).logBytes()).isGreaterThan(50_000);
 
-        var dropping = start(
-                1,
-                Entities.startingFrom(new Book(""), Rename.class, Rename::book)
-                        .on(Rename.class, (book, rename, meta) -> Applied.of(book))
-                        .droppingTable("lines"),
-                tail);
+        start(2, release, tail);
 
         await().atMost(LONG).until(() -> join(dropping.status()).logBytes() < 50_000);
     }
