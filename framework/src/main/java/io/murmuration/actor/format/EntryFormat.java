@@ -29,6 +29,7 @@ final class EntryFormat {
     private static final int RESUME = 10;
     private static final int HELD = 11;
     private static final int SCHEMA_CHANGED = 12;
+    private static final int EVALUATED = 13;
 
     private EntryFormat() {}
 
@@ -99,7 +100,8 @@ final class EntryFormat {
     static boolean hasKeptWorkKind(List<Entry> entries) {
         for (int at = 0; at < entries.size(); at++) {
             Payload payload = entries.get(at).payload();
-            if (payload instanceof Payload.SchemaChanged
+            if (payload instanceof Payload.Evaluated
+                    || payload instanceof Payload.SchemaChanged
                     || (payload instanceof Payload.Held held && held.original() instanceof Payload.EffectCompleted)) {
                 return true;
             }
@@ -144,6 +146,10 @@ final class EntryFormat {
             out.number(proposed.sequence());
             out.number(proposed.lowest());
             ModelFormat.write(out, proposed.command());
+        } else if (payload instanceof Payload.Evaluated evaluated) {
+            out.octet(EVALUATED);
+            write(out, evaluated.original());
+            out.bytes(evaluated.result());
         } else if (payload instanceof Payload.NoOp) {
             out.octet(NO_OP);
         } else if (payload instanceof Payload.OpenSession open) {
@@ -186,6 +192,7 @@ final class EntryFormat {
         int kind = in.octet();
         return switch (kind) {
             case ABORTED -> new Payload.Aborted(payload(in, in.octet()), ClientFormats.aborted(in));
+            case EVALUATED -> new Payload.Evaluated(payload(in, in.octet()), in.bytes());
             case HELD -> new Payload.Held(payload(in, in.octet()), ManagedStateFormat.hold(in));
             default -> payload(in, kind);
         };

@@ -1,6 +1,7 @@
 package io.murmuration.core.model;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,11 @@ public sealed interface Payload {
     /** The approximate size, as counted against memory and message limits. */
     default int size() {
         return SMALL;
+    }
+
+    /** This payload without any result that the leader has logged with it. */
+    default Payload unevaluated() {
+        return this;
     }
 
     /** The entry with which a leader starts its term. Committing it commits all earlier entries (§8). */
@@ -109,6 +115,58 @@ public sealed interface Payload {
         @Override
         public int size() {
             return SMALL + change.getBytes(StandardCharsets.UTF_8).length;
+        }
+    }
+
+    /**
+     * A command of a machine of entities with the result of the leader's fold, which replicas apply in place of their
+     * own. Needs {@link FeatureLevel#KEPT_WORK}.
+     *
+     * @param original what has supplied the command; a {@link SchemaChanged} for that of a machine version
+     * @param result not copied, and never modified
+     */
+    @SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the contents
+    record Evaluated(Payload original, byte[] result) implements Payload {
+
+        /** The leader refuses a command with a larger result. */
+        public static final int RESULT_BYTES_MAX = 60 << 20;
+
+        /** Rejects payloads that hold no command. */
+        public Evaluated {
+            if (!(original instanceof Proposed
+                    || original instanceof Tick
+                    || original instanceof Resume
+                    || original instanceof EffectCompleted
+                    || original instanceof SchemaChanged)) {
+                throw new IllegalArgumentException("Only a command has a result, not " + original + ".");
+            }
+        }
+
+        @Override
+        public Payload unevaluated() {
+            return original;
+        }
+
+        @Override
+        public int size() {
+            return original.size() + result.length;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Evaluated that
+                    && original.equals(that.original)
+                    && Arrays.equals(result, that.result);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * original.hashCode() + Arrays.hashCode(result);
+        }
+
+        @Override
+        public String toString() {
+            return "Evaluated[" + original + ", " + result.length + " bytes]";
         }
     }
 
