@@ -360,6 +360,8 @@ tests:
         values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_replicas_with_finding{kind="index_blocked",node="n1",job="murmuration",instance="n1"}'
         values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="upgrade_failed",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_replicas_with_finding{kind="undeclared_data",node="n1",job="murmuration",instance="n1"}'
         values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_replicas_with_finding{kind="keys_full",node="n1",job="murmuration",instance="n1"}'
@@ -413,6 +415,15 @@ tests:
               summary: "1 groups on n1 have an index that cannot be read until an operator acts."
               description: "Run murmuration explain on this node."
       - {alertname: MurmurationIndexUnusable, eval_time: 8m, exp_alerts: []}
+      - {alertname: MurmurationUpgradeFailed, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationUpgradeFailed
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: upgrade_failed, severity: critical}
+            exp_annotations:
+              summary: "1 groups on n1 refuse commands, because their upgrade command has failed."
+              description: "Run murmuration explain on this node, and deploy a release that corrects the command."
+      - {alertname: MurmurationUpgradeFailed, eval_time: 8m, exp_alerts: []}
       - {alertname: MurmurationUndeclaredData, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationUndeclaredData
         eval_time: 4m

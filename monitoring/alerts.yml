@@ -321,6 +321,13 @@ groups:
           summary: "{{ $value }} groups on {{ $labels.instance }} have an index that cannot be read until an operator acts."
           description: "Run murmuration explain on this node."
 
+      - alert: MurmurationUpgradeFailed
+        expr: max_over_time(murmuration_replicas_with_finding{kind="upgrade_failed"}[2m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} groups on {{ $labels.instance }} refuse commands, because their upgrade command has failed."
+          description: "Run murmuration explain on this node, and deploy a release that corrects the command."
+
       - alert: MurmurationUndeclaredData
         expr: max_over_time(murmuration_replicas_with_finding{kind="undeclared_data"}[2m]) > 0
         labels: {severity: warning}

@@ -200,7 +200,13 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.5.0
          */
-        UNDECLARED_DATA;
+        UNDECLARED_DATA,
+        /**
+         * The command of a machine version has failed, so the group refuses all others until a release corrects it.
+         *
+         * @since 0.5.0
+         */
+        UPGRADE_FAILED;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
@@ -209,8 +215,9 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @return false for {@link #PROJECTION_FAILING}, {@link #PROJECTION_LAGGING}, {@link #MEMORY_FULL},
          *     {@link #CPU_STARVED}, {@link #KEYS_FULL}, {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING},
-         *     {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING}, {@link #UNREADABLE_VALUES},
-         *     {@link #INDEX_INVALID}, {@link #INDEX_BLOCKED}, {@link #UNDECLARED_DATA} and {@link #TIMERS_SET_ASIDE}
+         *     {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING}, {@link #UPGRADE_FAILED},
+         *     {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID}, {@link #INDEX_BLOCKED}, {@link #UNDECLARED_DATA} and
+         *     {@link #TIMERS_SET_ASIDE}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
@@ -224,6 +231,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
                         EFFECTS_DELAYED,
                         TIMERS_OVERDUE,
                         UPGRADE_PENDING,
+                        UPGRADE_FAILED,
                         UNREADABLE_VALUES,
                         TIMERS_SET_ASIDE,
                         INDEX_INVALID,

@@ -37,8 +37,7 @@ final class AnswerFolds {
         Applied<Entities<E>, Object> result;
         boolean refused;
         try {
-            result = Objects.requireNonNull(folds.get(request.commandType()))
-                    .apply(withoutMarks((EntityState<E>) state), request.command(), meta);
+            result = Objects.requireNonNull(folds.get(request.commandType())).apply(state, request.command(), meta);
             refused = InvalidKeys.isRefusal(result);
         } catch (RuntimeException thrown) {
             if (!Refusals.isOfInput(thrown)) {
@@ -58,11 +57,6 @@ final class AnswerFolds {
         }
         return new Applied<Entities<E>, Void>(result.state(), null, result.reason(), null, result.actions())
                 .withActions(List.of(response.emit()));
-    }
-
-    private static <E> Entities<E> withoutMarks(EntityState<E> state) {
-        FoldRules rules = FoldRules.of(state.table());
-        return rules.marksIndices() ? state.with(((Cells) state.table()).under(rules.withoutMarks())) : state;
     }
 
     /** Applies the first answer to a request. A request that was discarded during its delivery gets two. */

@@ -32,6 +32,7 @@ final class TableExplainer {
             case UNDECLARED_DATA -> Finding.Kind.UNDECLARED_DATA;
             case INDEX_INVALID -> Finding.Kind.INDEX_INVALID;
             case INDEX_BLOCKED -> Finding.Kind.INDEX_BLOCKED;
+            case UPGRADE_FAILED -> Finding.Kind.UPGRADE_FAILED;
             case PENDING -> null;
         };
     }

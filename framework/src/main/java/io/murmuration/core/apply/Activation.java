@@ -1,13 +1,16 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityRefused;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,10 @@ final class Activation {
         Blueprint<?> blueprint = state.blueprint();
         ManagedTables managed = state.managed();
         LevelRules rules = state.rules().at(members.featureLevel());
+        if (rules.storesSchema() && state.schema() != null && blueprint.stored() && !rules.standalone()) {
+            applyWithoutFold(state, next, members);
+            return;
+        }
         int from = managed.version;
         Change migration = null;
         if (members.machineVersion() > from) {
@@ -57,6 +64,25 @@ final class Activation {
                     next.time().elapsedMillis(),
                     blueprint.codec().encode(Maintenance.INDEX));
         }
+        state.configure(members);
+    }
+
+    /** Leaves the command of a machine version, and its indices, to the leader's next entries. */
+    private static void applyWithoutFold(AppliedState<?> state, PreparedEntry next, Members members) {
+        ManagedTables managed = state.managed();
+        if (members.machineVersion() > managed.version) {
+            MachineVersions.requireImplemented(
+                    state.blueprint().group(),
+                    next.index(),
+                    state.blueprint().machine().options(),
+                    members.machineVersion());
+            state.replaceTable((RowTable)
+                    PendingUpgrade.begun(Objects.requireNonNull(state.table()), managed.version, next.index()));
+            managed.version = members.machineVersion();
+            state.history().version(managed.version);
+            Objects.requireNonNull(state.schema()).activated(managed.version);
+        }
+        state.outcomes().add(next, OutcomeChain.Kind.MEMBERS, 0);
         state.configure(members);
     }
 

@@ -4,6 +4,7 @@ import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedTable;
+import io.murmuration.core.apply.result.ResultReader;
 import io.murmuration.core.apply.rows.ManagedRows;
 import io.murmuration.core.apply.rows.RowKeys;
 import io.murmuration.core.apply.schema.ReplicaSchema;
@@ -13,6 +14,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.MachineRpc.OutcomeHash;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.MachineOptions;
@@ -76,7 +78,8 @@ public final class AppliedState<S> {
     }
 
     /**
-     * Applies the next committed entry. Its command is evaluated, unless this node has done that as the leader.
+     * Applies the next committed entry. Unless it has a result, its command is evaluated, or this node has done that as
+     * the leader.
      *
      * @param answers collects the replies, or null if another node sends them
      * @throws FoldFailed if the entry cannot be applied
@@ -85,8 +88,12 @@ public final class AppliedState<S> {
     public void fold(Entry entry, @Nullable ReplyBatcher answers) {
         PreparedEntry next = PreparedEntry.of(entry, this);
         Change known = kept.take(entry.id());
-        if (next.command() == null) {
+        if (entry.payload() instanceof Payload.Evaluated logged) {
+            applyResult(next, logged, known, answers);
+        } else if (next.command() == null) {
             applier.apply(next, null, answers);
+        } else if (logsResults()) {
+            throw Diverged.aboutCommand(blueprint.group(), next.index());
         } else if (known == null) {
             applier.apply(next, evaluate(next), answers);
         } else {
@@ -95,17 +102,28 @@ public final class AppliedState<S> {
         }
     }
 
+    /** The leader's own change is known, and needs no check against its release. */
+    private void applyResult(
+            PreparedEntry next, Payload.Evaluated logged, @Nullable Change known, @Nullable ReplyBatcher answers) {
+        Change change = known != null ? known : ResultReader.read(logged.result(), next, this);
+        evaluator.showLoggedToObservers(change);
+        applier.apply(next, change, answers);
+        if (known == null) {
+            SchemaEntries.checkResult(change, this);
+        }
+    }
+
     private Change evaluate(PreparedEntry next) {
-        Change change;
         try {
-            change = evaluator.evaluate(next);
+            return evaluator.evaluate(next);
         } catch (FoldFailed failure) {
             throw SchemaEntries.explained(failure, this, next.index());
         }
-        if (schema != null && schema.misplaces(change.edits())) {
-            throw FoldFailed.misreads(blueprint.group(), next.index(), schema.suspects(any -> true), null);
-        }
-        return change;
+    }
+
+    /** Whether only the leader folds commands, and logs their results. It first describes the schema. */
+    public boolean logsResults() {
+        return schema != null && rules.storesSchema() && schema.isStored();
     }
 
     void begin(long index, LogTime now) {
@@ -135,7 +153,7 @@ public final class AppliedState<S> {
             }
         }
         if (schema != null) {
-            schema.written(edits, next.index());
+            schema.written(edits);
         }
         history.add(
                 next.entry().id(),
@@ -146,7 +164,7 @@ public final class AppliedState<S> {
 
     /** Performs the actions of the change whose entry was just added to the chain. */
     void perform(Change change) {
-        managed.perform(change.actions(), change.meta(), chain, rules, feed);
+        managed.perform(change.actions(), change.meta(), chain, rules, storedFeed());
     }
 
     /** Each entry also deletes a few expired keys and events. */
@@ -157,8 +175,9 @@ public final class AppliedState<S> {
             rows.begin(next.index());
             managed.moveTo(rows);
         }
-        if (feed != null) {
-            feed.trim(next.index(), next.time().elapsedMillis());
+        FeedRows events = storedFeed();
+        if (events != null) {
+            events.trim(next.index(), next.time().elapsedMillis());
         }
         rewrap();
         time = next.time();
@@ -174,7 +193,7 @@ public final class AppliedState<S> {
     /** Also gives the rules to the current table, which queries read. */
     void refreshRules() {
         foldRules = rules.ofFolds().onReplica(schema == null ? Set.of() : schema.mismatched());
-        if (wrapped != null && !store.table().rules().mismatched().equals(foldRules.mismatched())) {
+        if (wrapped != null) {
             replaceTable(store.table().under(foldRules));
         }
     }
@@ -183,6 +202,14 @@ public final class AppliedState<S> {
     public void distrust(List<String> indices, long checkedAt) {
         Objects.requireNonNull(schema).found(indices, checkedAt);
         refreshRules();
+    }
+
+    /** Takes over the mismatches that queries or folds have met in this state, or in a speculative one. */
+    public void distrustAs(AppliedState<?> read) {
+        Set<String> met = read.foldRules.mismatched();
+        if (schema != null && !met.isEmpty() && !schema.mismatched().containsAll(met)) {
+            distrust(List.copyOf(met), Math.min(applied.index(), read.applied.index()));
+        }
     }
 
     void wantSnapshot() {
@@ -309,6 +336,12 @@ public final class AppliedState<S> {
 
     public @Nullable FeedRows feed() {
         return feed;
+    }
+
+    /** Like {@link #feed}, but also one that only the leader's release declares. */
+    @Nullable
+    FeedRows storedFeed() {
+        return feed == null && schema != null && blueprint.stored() ? schema.describedFeed() : feed;
     }
 
     public EntryId applied() {

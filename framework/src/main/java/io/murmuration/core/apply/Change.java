@@ -2,6 +2,7 @@ package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.ReplyLimits;
+import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Applied;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param state the application's next state. That of entities counts only for its wrappers, such as a shard's mailbox
  * @param edits the fold's writes to the entity store, oldest first
  * @param actions they are not edits, because their rows differ between replicas
- * @param decoded null in a change that is kept until its commit
+ * @param decoded null in a change that is logged, or kept until its commit
  * @param sums in a kept change, the digests of the decoded values, if the replay check is active
+ * @param contents in a logged change, the {@link Codec#contents} of a command with an idempotency key
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record Change(
@@ -31,7 +33,8 @@ public record Change(
         ReplyEncoder.CommandResult result,
         List<ManagedTables.Prepared> actions,
         @Nullable Decoded decoded,
-        @Nullable ResultSums sums) {
+        @Nullable ResultSums sums,
+        long contents) {
     private static final int OVERHEAD_BYTES = 320;
     private static final int ACTION_OVERHEAD_BYTES = 96;
     private static final int EXCEPTION_BYTES = 4 << 10;
@@ -46,6 +49,28 @@ public record Change(
             Applied<?, ?> result,
             @Nullable RowTable table) {}
 
+    /** A change as the log has it. It needs no digests, because all replicas have the same log. */
+    public static Change logged(
+            Meta meta,
+            Encoded command,
+            Object wrappers,
+            List<RowTable.Edit> edits,
+            Reply reply,
+            List<ManagedTables.Prepared> actions,
+            long contents) {
+        return new Change(
+                meta, command, wrappers, edits, ReplyEncoder.withoutDigest(reply), actions, null, null, contents);
+    }
+
+    public Reply reply() {
+        return result.reply();
+    }
+
+    /** Why the caller does not get the value that the fold has returned, or null. */
+    public @Nullable Throwable replyLoss() {
+        return result.loss() == null ? null : result.loss().cause();
+    }
+
     /** The decoded values of a change that was just evaluated. */
     public Decoded fold() {
         return Objects.requireNonNull(decoded);
@@ -53,7 +78,8 @@ public record Change(
 
     /** The same change of entities without its table, entities and reply, whose size no budget counts. */
     Change withoutDecoded(@Nullable ResultSums digests) {
-        return new Change(meta, command, EntityState.withoutTable(state), edits, result, actions, null, digests);
+        return new Change(
+                meta, command, EntityState.withoutTable(state), edits, result, actions, null, digests, contents);
     }
 
     /** The approximate heap that a kept change takes. An action is held both decoded and encoded. */

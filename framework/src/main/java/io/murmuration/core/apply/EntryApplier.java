@@ -45,7 +45,7 @@ public final class EntryApplier {
     /**
      * Applies the next entry.
      *
-     * @param change null unless the entry has a {@linkplain PreparedEntry#command command}
+     * @param change null unless the entry has a {@linkplain PreparedEntry#command command} or a logged result
      * @param answers collects the replies, or null if another node sends them
      */
     public void apply(PreparedEntry next, @Nullable Change change, @Nullable ReplyBatcher answers) {
@@ -72,7 +72,7 @@ public final class EntryApplier {
             state.managed().keys.retain(set.retention());
             chain.add(next, Kind.NO_OP, 0);
         } else if (payload instanceof Payload.SchemaChanged changed) {
-            SchemaEntries.apply(SchemaChange.parse(changed.change()), state, next.index());
+            SchemaEntries.apply(SchemaChange.parse(changed.change()), state, next);
             chain.add(next, Kind.NO_OP, 0);
         } else if (payload instanceof Payload.NoOp) {
             chain.add(next, Kind.NO_OP, 0);
@@ -151,7 +151,7 @@ public final class EntryApplier {
             chain.add(next, Kind.ABORTED, 0);
         }
         if (keyed != null) {
-            keys.retain(next, keyed, reply);
+            keys.retain(next, keyed, reply, state.logsResults() ? change : null);
         }
         return new Outcome(proposed.sequence(), next.index(), reply);
     }

@@ -58,6 +58,11 @@ public final class Evaluator<S> {
         return evaluate(next, command, state.foldRules());
     }
 
+    /** Evaluates a command that the entry does not hold. */
+    public Change evaluate(PreparedEntry next, Encoded command) {
+        return evaluate(next, command, state.foldRules());
+    }
+
     Change evaluate(PreparedEntry next, Encoded encoded, FoldRules rules) {
         Meta meta = metaOf(next);
         Command<?> command = decode(encoded, meta);
@@ -78,10 +83,11 @@ public final class Evaluator<S> {
                 replies.outcome(command, result),
                 actions,
                 new Change.Decoded(command, result, table),
-                null);
+                null,
+                0);
     }
 
-    private Meta metaOf(PreparedEntry next) {
+    public Meta metaOf(PreparedEntry next) {
         if (next.time().millis() != time.millis() || next.time().elapsedMillis() != time.elapsedMillis()) {
             time = next.time();
             instant = Instant.ofEpochMilli(time.millis());
@@ -95,6 +101,15 @@ public final class Evaluator<S> {
     void showToObservers(Change kept) {
         if (observed) {
             var unused = fold(decode(kept.command(), kept.meta()), kept.meta(), state.foldRules());
+        }
+    }
+
+    /** The same for a logged change, which holds even if this release's fold fails. */
+    void showLoggedToObservers(Change logged) {
+        try {
+            showToObservers(logged);
+        } catch (FoldFailed unobserved) {
+            // The observers miss this command.
         }
     }
 

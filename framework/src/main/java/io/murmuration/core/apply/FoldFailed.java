@@ -5,7 +5,6 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.MachineOptions;
-import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.Request;
 import io.murmuration.machine.internal.Response;
 import io.murmuration.machine.spi.Relayed;
@@ -27,6 +26,7 @@ public final class FoldFailed extends RuntimeException {
     private final String problem;
     private boolean foldThrew;
     private boolean schemaMismatch;
+    private boolean otherBase;
 
     /**
      * Creates the exception.
@@ -78,6 +78,24 @@ public final class FoldFailed extends RuntimeException {
                 null);
     }
 
+    /** Creates the exception for a logged result that this release cannot decode. */
+    public static FoldFailed unreadableResult(String group, long index, Codec.CodecException cause) {
+        return new FoldFailed(group, index, "with a logged result", "could not be decoded", cause);
+    }
+
+    /** Creates the exception for a logged delta from a value that this replica does not have. */
+    public static FoldFailed otherBase(String group, long index) {
+        FoldFailed failure = new FoldFailed(
+                group,
+                index,
+                "with a logged result",
+                "Group " + group + ": the result at index " + index + " changes a value that differs on this replica.",
+                "Check this node's memory and disk. It needs another member's snapshot, or else a backup.",
+                null);
+        failure.otherBase = true;
+        return failure;
+    }
+
     /** Creates the exception for a release whose kinds, tables or types do not fit the stored ones. */
     static FoldFailed misreads(String group, long index, List<String> differences, @Nullable Throwable symptom) {
         FoldFailed failure = new FoldFailed(
@@ -98,15 +116,9 @@ public final class FoldFailed extends RuntimeException {
         return schemaMismatch;
     }
 
-    /** Whether the fold has met an unreadable entity or a stale index, which the leader need not have. */
-    boolean isOfThisReplica() {
-        Throwable refusal = getCause();
-        return unreadableEntity() != null || (refusal != null && refusal.getCause() instanceof IndexNotReady);
-    }
-
     /** {@return whether this node does not implement the group's machine version} */
     public boolean machineTooOld() {
-        return getCause() == null && !schemaMismatch;
+        return getCause() == null && !schemaMismatch && !otherBase;
     }
 
     /**
@@ -117,8 +129,7 @@ public final class FoldFailed extends RuntimeException {
      * @return false if the replica must stop instead
      */
     public boolean needsSnapshot(MachineOptions options, Members members, String node) {
-        return foldThrew
-                && (options.rejectsOnException() || isOfThisReplica())
+        return (otherBase || (foldThrew && (options.rejectsOnException() || unreadableEntity() != null)))
                 && members.everyone().anyMatch(peer -> !peer.node().equals(node));
     }
 

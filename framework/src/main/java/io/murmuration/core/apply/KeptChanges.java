@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The results of a leader's dry runs of entities, until their entries are applied. They include all that the dry runs'
  * table holds beyond the applied one, so one limit bounds both. At that limit, dry runs wait if the table is on disk.
- * Otherwise they continue, and their entries are folded again. Not thread-safe.
+ * Otherwise they continue, and their entries are read or folded again. Not thread-safe.
  */
 public final class KeptChanges {
     /** The limit for a table in the heap. */
@@ -35,10 +35,13 @@ public final class KeptChanges {
 
     /** A state that later dry runs may modify is not {@code shareable}, so its results are only counted. */
     public void add(Change evaluated, boolean shareable) {
-        reusable &= shareable && evaluated.fold().table() != null;
+        reusable &=
+                shareable && (evaluated.decoded() == null || evaluated.fold().table() != null);
         if (bytes < HEAP_TABLE_BYTES_MAX || disk() != null) {
             ResultTracker results = committed.results();
-            Change change = evaluated.withoutDecoded(results == null ? null : results.sumsOf(evaluated));
+            Change change = evaluated.decoded() == null
+                    ? evaluated
+                    : evaluated.withoutDecoded(results == null ? null : results.sumsOf(evaluated));
             changes.add(change);
             bytes += change.bytes();
         }

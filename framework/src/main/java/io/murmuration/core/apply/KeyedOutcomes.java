@@ -20,7 +20,7 @@ final class KeyedOutcomes {
         this.contents = contents;
     }
 
-    void retain(PreparedEntry next, KeyedCommand keyed, Reply reply) {
+    void retain(PreparedEntry next, KeyedCommand keyed, Reply reply, @Nullable Change logged) {
         // Overload is temporary, so the key stays free for the retry.
         if (reply instanceof Reply.Aborted aborted && aborted.cause() == Reply.Aborted.Cause.BACKLOG_FULL) {
             return;
@@ -34,7 +34,7 @@ final class KeyedOutcomes {
                             next.index(),
                             next.time().elapsedMillis(),
                             reply,
-                            contents(keyed)));
+                            logged == null ? contents(keyed) : logged.contents()));
         }
     }
 

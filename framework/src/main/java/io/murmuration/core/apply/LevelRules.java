@@ -76,7 +76,7 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.KEPT_WORK;
     }
 
-    /** Whether a state of entities has a description, and each replica derives its own index entries. */
+    /** Whether a state of entities has a description, and its leader logs each command's result. */
     public boolean storesSchema() {
         return level >= FeatureLevel.KEPT_WORK;
     }

@@ -609,7 +609,7 @@ public final class Machine<S> {
                 appliedState.fold(next.entry(), answering ? answers : null);
                 writeUncheckedChanges();
                 writeEvents();
-            } catch (FoldFailed | TableFailed failure) {
+            } catch (FoldFailed | TableFailed | Diverged failure) {
                 return failure;
             }
             backlog.remove();

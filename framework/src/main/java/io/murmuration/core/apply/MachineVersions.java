@@ -27,7 +27,8 @@ public final class MachineVersions {
      *
      * @throws FoldFailed if the state machine does not implement the version, or the command cannot be created
      */
-    static @Nullable Encoded upgrade(String group, long index, StateMachine<?> machine, Codec codec, int from, int to) {
+    public static @Nullable Encoded upgrade(
+            String group, long index, StateMachine<?> machine, Codec codec, int from, int to) {
         MachineOptions options = machine.options();
         String name = "that activates machine version " + to;
         requireImplemented(group, index, options, to);

@@ -37,7 +37,7 @@ public record PreparedEntry(
     public static PreparedEntry of(Entry entry, AppliedState<?> state) {
         LogTime now = state.time().at(entry.timeMillis());
         state.begin(entry.index(), now);
-        Payload payload = entry.payload();
+        Payload payload = entry.payload().unevaluated();
         boolean admitted = false;
         if (payload instanceof Payload.Aborted aborted) {
             payload = aborted.original();

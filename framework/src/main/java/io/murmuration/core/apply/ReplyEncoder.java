@@ -95,7 +95,7 @@ final class ReplyEncoder {
     }
 
     /** Hashes only the kind of outcome, because an application may reword its rejections between versions. */
-    private static CommandResult withoutDigest(Reply reply) {
+    static CommandResult withoutDigest(Reply reply) {
         return new CommandResult(reply, Kind.carriedOut(reply), 0, null);
     }
 }

@@ -65,7 +65,7 @@ public final class ResultTracker {
     }
 
     private boolean isActive() {
-        return state.rules().checksReplay();
+        return state.rules().checksReplay() && !state.logsResults();
     }
 
     /** The leader describes the schema before its first result at this level. */

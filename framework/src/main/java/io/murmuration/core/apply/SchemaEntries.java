@@ -1,10 +1,15 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.rows.RowInput;
+import io.murmuration.core.apply.rows.RowOutput;
 import io.murmuration.core.apply.rows.RowTimers;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
@@ -12,6 +17,7 @@ import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.spi.EntityRefused;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -24,7 +30,8 @@ public final class SchemaEntries {
 
     private SchemaEntries() {}
 
-    static void apply(SchemaChange change, AppliedState<?> state, long index) {
+    static void apply(SchemaChange change, AppliedState<?> state, PreparedEntry next) {
+        long index = next.index();
         ReplicaSchema schema = state.schema();
         if (schema == null) {
             throw FoldFailed.misreads(
@@ -43,6 +50,14 @@ public final class SchemaEntries {
         state.refreshRules();
         if (describes) {
             state.managed().timers.cancel(Maintenance.INDEX.timer().key());
+        } else if (change.step() == Step.UPGRADE && !change.detail().isEmpty()) {
+            Encoded command = new RowInput(Base64.getDecoder().decode(change.detail())).encoded();
+            state.managed()
+                    .timers
+                    .schedule(
+                            ManagedState.Timer.VERSION + state.managed().version,
+                            next.time().elapsedMillis(),
+                            command);
         } else if (change.step() == Step.ERASE) {
             timersOf(change.target(), state).forEach(state.managed().timers::cancel);
         }
@@ -67,18 +82,43 @@ public final class SchemaEntries {
     }
 
     /** The name is the id of an index, with or without its machine version. */
-    static Reply rebuild(String name, AppliedState<?> state, long index) {
+    static Reply rebuild(String name, AppliedState<?> state, PreparedEntry next) {
         RowTable table = RowTable.of(state.state());
         StoredSchema stored = table == null ? null : StoredSchema.read(table);
         Set<String> known = stored == null ? Set.of() : stored.indices().keySet();
         List<String> ids = known.stream()
                 .filter(id -> id.equals(name) || id.startsWith(name + "@"))
                 .toList();
-        ids.forEach(id -> apply(new SchemaChange(Step.DISCARD, id), state, index));
+        ids.forEach(id -> apply(new SchemaChange(Step.DISCARD, id), state, next));
         return ids.isEmpty()
                 ? new Reply.Declined(ReplyLimits.truncated("The leader's release has no index with this name. It has "
                         + (known.isEmpty() ? "none" : String.join(", ", known)) + "."))
                 : Reply.Replied.VOID;
+    }
+
+    /** The change that leaves the command of a pending upgrade to a timer. */
+    public static SchemaChange upgradeByTimer(Encoded command) {
+        return new SchemaChange(
+                Step.UPGRADE,
+                "",
+                Base64.getEncoder()
+                        .encodeToString(new RowOutput().encoded(command).finish()));
+    }
+
+    /** Compares the values of a result that has just been applied with this release's tables and indices. */
+    static void checkResult(Change change, AppliedState<?> state) {
+        ReplicaSchema schema = Objects.requireNonNull(state.schema());
+        for (int at = 0; at < change.edits().size(); at++) {
+            RowTable.Edit edit = change.edits().get(at);
+            if (edit.value() != null && edit.value().length > 0 && CellKeys.holdsValue(edit.key())) {
+                if (schema.isFirstOfOtherRelease(edit.key())) {
+                    requireReadable(state, change.meta().index());
+                }
+                if (schema.findsMismatch(edit.key())) {
+                    state.refreshRules();
+                }
+            }
+        }
     }
 
     static void requireReadable(AppliedState<?> state, long index) {
@@ -93,7 +133,7 @@ public final class SchemaEntries {
         ReplicaSchema schema = state.schema();
         boolean unrelated = failure instanceof FoldFailed fold
                 && fold.foldThrew()
-                && (!(fold.getCause() instanceof EntityRefused) || fold.isOfThisReplica());
+                && (!(fold.getCause() instanceof EntityRefused) || fold.unreadableEntity() != null);
         // A command goes with its kind, but not with a table.
         boolean undecodable = failure instanceof FoldFailed fold && !fold.foldThrew();
         List<String> causes = new ArrayList<>(

@@ -163,7 +163,8 @@ final class StateCaptures {
         if (applied == capture.wanted.index()) {
             capture.stage = Stage.HASHING;
             capture.image = appliedState.image();
-            capture.entities = EntityHash.capture(appliedState.state(), appliedState.table(), appliedState.feed());
+            capture.entities =
+                    EntityHash.capture(appliedState.state(), appliedState.table(), appliedState.storedFeed());
         } else {
             capture.stage = Stage.PASSED;
         }

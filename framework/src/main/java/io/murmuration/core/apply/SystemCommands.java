@@ -19,7 +19,7 @@ final class SystemCommands {
         return switch (intervention.kind()) {
             case PROJECTION -> projection(intervention.target(), state, next);
             case PURGE -> state.expiry().purge(now);
-            case REBUILD_INDEX -> SchemaEntries.rebuild(intervention.target(), state, next.index());
+            case REBUILD_INDEX -> SchemaEntries.rebuild(intervention.target(), state, next);
             case RETRY_TIMER -> timer(intervention.target(), false, tables);
             case DISCARD_TIMER -> timer(intervention.target(), true, tables);
             case RETRY_TIMERS -> retryAll(tables, now);
@@ -29,7 +29,7 @@ final class SystemCommands {
     }
 
     private static Reply projection(String change, AppliedState<?> state, PreparedEntry next) {
-        if (state.blueprint().machine().options().publishing() == null) {
+        if (state.blueprint().machine().options().publishing() == null && !state.logsResults()) {
             throw new FoldFailed(
                     state.blueprint().group(),
                     next.index(),
@@ -37,7 +37,7 @@ final class SystemCommands {
                     "could not be folded",
                     new IllegalStateException("The group has a feed, but this release lacks .publishing(...)."));
         }
-        FeedRows feed = state.feed();
+        FeedRows feed = state.storedFeed();
         return feed == null
                 ? Reply.Replied.VOID
                 : feed.projections()

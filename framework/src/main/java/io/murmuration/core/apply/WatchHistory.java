@@ -261,7 +261,15 @@ final class WatchHistory {
         List<Changed> batch = new ArrayList<>(Math.min(countMax, count - place));
         long taken = 0;
         while (place < count && batch.size() < countMax && taken < bytesEnough) {
-            batch.add(at(place));
+            try {
+                batch.add(at(place));
+            } catch (Codec.CodecException ofAnotherRelease) {
+                // Its result was logged, so this release need not know it. The history then begins after it.
+                for (int left = batch.isEmpty() ? place : -1; left >= 0; left--) {
+                    drop();
+                }
+                break;
+            }
             taken += sizeAt(place);
             place++;
         }

@@ -120,6 +120,9 @@ public final class Watches {
             return new Told.Forgotten(from, history.oldest(), history.folded(from));
         }
         List<Changed> batch = history.from(from, BATCH_MAX, BATCH_BYTES);
+        if (from < history.oldest()) {
+            return changes(from);
+        }
         return batch.isEmpty()
                 ? null
                 : new Told.Changes(batch, batch.get(batch.size() - 1).index() + 1);

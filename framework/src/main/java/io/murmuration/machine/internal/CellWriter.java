@@ -3,7 +3,6 @@ package io.murmuration.machine.internal;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.internal.CellKeys.Space;
 import io.murmuration.machine.internal.Cells.Cell;
-import io.murmuration.machine.spi.EntityRefused;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -99,14 +98,14 @@ final class CellWriter {
         Object before = null;
         for (Catalog.Stored stored : catalog(relation).indices()) {
             if (!relation.indices().containsKey(stored.id()) && isDescribed()) {
-                continue; // The replica marks it when it applies the change.
+                continue; // A leader discards it before its first fold.
             }
             before = before == null && cell.exists() ? cell.value() : before;
             if (stored.phase() != Catalog.Phase.DROPPING) {
                 IndexSpec<?, ?> index = relation.index(stored.id());
                 if (!stored.awaits(cell.key()) || !isDescribed()) {
                     replaceEntries(index, cell, before, next);
-                } else if (next != null && mayRefuse() && (before == null || index.takes(cell.key(), before))) {
+                } else if (next != null && (before == null || index.takes(cell.key(), before))) {
                     // No further row may block the build, but one that does remains writable.
                     var unused = index.sortKey(cell.key(), next);
                 }
@@ -116,28 +115,13 @@ final class CellWriter {
 
     private void replaceEntries(IndexSpec<?, ?> index, Cell cell, @Nullable Object before, @Nullable Object next) {
         byte[] old = before == null ? null : index.storedSortKey(cell.key(), before);
-        byte[] now = null;
-        try {
-            now = next == null ? null : index.sortKey(cell.key(), next);
-        } catch (EntityRefused refused) {
-            if (mayRefuse()) {
-                throw refused;
-            }
-            mark(index.id, IndexStates.Stale.MISMATCHED);
-        }
+        byte[] now = next == null ? null : index.sortKey(cell.key(), next);
         if (!Arrays.equals(old, now)) {
             if (!setEntries(index.entries(cell.key(), old), null) && isDescribed()) {
                 mark(index.id, IndexStates.Stale.MISMATCHED);
             }
             addEntries(index, cell, now);
         }
-    }
-
-    /**
-     * Otherwise the leader's function has taken the row, so this replica's is another one, and only its index fails.
-     */
-    boolean mayRefuse() {
-        return cells.isDryRun() || !cells.rules().marksIndices() || !isDescribed();
     }
 
     void mark(String id, IndexStates.Stale why) {

@@ -150,8 +150,6 @@ public final class EntityRows implements Rows {
             Relation table = own(source.table());
             if (meta == null || cells().isDryRun()) {
                 Catalog.requireTrusted(cells(), source.index());
-            } else if (!source.index().isEmpty()) {
-                requireMaintained(source.index());
             }
             List<Page.Entry<T>> entries = new ArrayList<>();
             long before = readBytes;
@@ -176,24 +174,11 @@ public final class EntityRows implements Rows {
         });
     }
 
-    /** The leader has read the index, so a snapshot of another member can take the place of this committed fold. */
-    private void requireMaintained(String id) {
-        if (cells().rules().keepsWork()
-                && (!kinds.indexIds().contains(id)
-                        || cells().cell(Space.STALE.key(id)).exists())
-                && StoredSchema.existsIn(cells())) {
-            throw IndexNotReady.onThisReplica(id);
-        }
-    }
-
     @Override
     public boolean isComplete(Index<?, ?> index) {
         return guarded(() -> {
             IndexSpec<?, ?> spec = (IndexSpec<?, ?>) index;
             countRead(0);
-            if (meta != null && !cells().isDryRun() && !kinds.indexIds().contains(spec.id)) {
-                requireMaintained(spec.id);
-            }
             Relation relation = kinds.relationOfIndex(spec.id);
             return Catalog.read(cells(), relation).isComplete(spec.id, relation, cells())
                     && (meta != null

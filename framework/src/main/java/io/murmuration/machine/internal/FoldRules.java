@@ -2,6 +2,7 @@ package io.murmuration.machine.internal;
 
 import io.murmuration.machine.spi.EntityTable;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * What a group's feature level lets the folds of entities do. Replay depends on it.
@@ -9,27 +10,27 @@ import java.util.Set;
  * @param indexesEntities whether entities have indices. The activation of that rule builds them
  * @param usesRows false in the fold of an activation, which has no dry run to enforce the limits of rows
  * @param keepsWork whether the rules of feature level 7 apply
- * @param marksIndices whether a committed row that an index refuses marks that index, instead of failing its fold
  * @param mismatched the indices in which this replica has found a difference, which only queries and dry runs heed
  */
-public record FoldRules(
-        boolean indexesEntities, boolean usesRows, boolean keepsWork, boolean marksIndices, Set<String> mismatched) {
+public record FoldRules(boolean indexesEntities, boolean usesRows, boolean keepsWork, Set<String> mismatched) {
     /** The rules of the highest level. */
     public static final FoldRules LATEST = new FoldRules(true, true, true);
 
     /** The rules of a level, for a state that belongs to no replica. */
     public FoldRules(boolean indexesEntities, boolean usesRows, boolean keepsWork) {
-        this(indexesEntities, usesRows, keepsWork, false, Set.of());
+        this(indexesEntities, usesRows, keepsWork, Set.of());
     }
 
     /** The same rules on a replica. */
     public FoldRules onReplica(Set<String> found) {
-        return new FoldRules(indexesEntities, usesRows, keepsWork, keepsWork, Set.copyOf(found));
+        return new FoldRules(indexesEntities, usesRows, keepsWork, new ConcurrentSkipListSet<>(found));
     }
 
-    /** The same rules for a request, whose answer says whether an index has refused it. */
-    public FoldRules withoutMarks() {
-        return new FoldRules(indexesEntities, usesRows, keepsWork, false, mismatched);
+    /** A read has met a difference, on any thread. On a replica, later ones are refused. */
+    void distrust(String index) {
+        if (mismatched instanceof ConcurrentSkipListSet<?>) {
+            mismatched.add(index);
+        }
     }
 
     /** The rules for a fold that has received a table. */
@@ -40,6 +41,6 @@ public record FoldRules(
 
     /** The same rules for the fold of an activation. */
     public FoldRules withoutRows() {
-        return new FoldRules(indexesEntities, false, keepsWork, false, mismatched);
+        return new FoldRules(indexesEntities, false, keepsWork, mismatched);
     }
 }

@@ -16,13 +16,6 @@ public final class IndexNotReady extends IllegalStateException {
         return Refusals.of(message, new IndexNotReady("the index " + index, message));
     }
 
-    static RuntimeException onThisReplica(String index) {
-        String message = "The command has read the index " + index + ", which this release lacks or has changed."
-                + " Start the previous release, stop reading that index in folds, take a snapshot on every member,"
-                + " and then deploy this one.";
-        return Refusals.of(message, new IndexNotReady("the index " + index, message));
-    }
-
     /** Refuses a fold that uses a table or kind. */
     public static RuntimeException undeclaredOn(String members, String relation) {
         String label = StoredRelations.label(relation);

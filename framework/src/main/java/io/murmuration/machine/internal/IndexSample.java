@@ -35,6 +35,11 @@ public final class IndexSample {
                 .toList();
     }
 
+    /** Whether a row or entity has the entry that this release calls for. */
+    static boolean hasEntry(Cells cells, IndexCheck.Subject subject, byte[] key) {
+        return new IndexSample(cells, subject).hasEntry(cells.cell(key));
+    }
+
     private boolean differs() {
         byte[] entries = Space.SHARED_INDEX.key(subject.index().id);
         for (boolean descending : new boolean[] {false, true}) {

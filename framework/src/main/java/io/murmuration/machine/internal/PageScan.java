@@ -138,6 +138,7 @@ final class PageScan {
         if (value == null
                 || index.entries(key, index.storedSortKey(key, value)).stream()
                         .noneMatch(expected -> Arrays.equals(expected, entry.key()))) {
+            cells.rules().distrust(index.id);
             throw Catalog.mismatch(cells, index.id);
         }
         return new Decoded(key, true, value, row.stored());

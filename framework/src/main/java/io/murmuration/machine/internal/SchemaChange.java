@@ -42,7 +42,14 @@ public record SchemaChange(Step step, String target, String detail) {
         /** Removes a table or kind from the description. */
         DROP,
         /** Deletes data of one that was dropped. */
-        ERASE
+        ERASE,
+        /**
+         * Ends a {@link PendingUpgrade}. The entry has its command's result, or the detail is a timer's command, or
+         * there is none.
+         */
+        UPGRADE,
+        /** Notes why that has failed. */
+        UPGRADE_FAILED
     }
 
     /** A change without a detail. */
@@ -54,6 +61,11 @@ public record SchemaChange(Step step, String target, String detail) {
     public static SchemaChange parse(String text) {
         String[] parts = text.split(" ", 3);
         return new SchemaChange(Step.valueOf(parts[0]), parts[1], parts[2]);
+    }
+
+    /** Whether it concerns the {@link PendingUpgrade}. */
+    public boolean isOfUpgrade() {
+        return step == Step.UPGRADE || step == Step.UPGRADE_FAILED;
     }
 
     /** The logged form. */
@@ -95,6 +107,8 @@ public record SchemaChange(Step step, String target, String detail) {
                     clear(writer, kinds.batches().rows());
                 }
             }
+            case UPGRADE -> writer.set(PendingUpgrade.key(), null);
+            case UPGRADE_FAILED -> PendingUpgrade.failed(writer, detail);
             case DROP -> drop(writer);
             case ERASE -> StoredRelations.erase(writer, target, kinds.batches().of(Relation.named(target)));
         }
@@ -148,7 +162,7 @@ public record SchemaChange(Step step, String target, String detail) {
             try {
                 writer.addEntries(index, row, index.sortKey(row.key(), row.value()));
             } catch (EntityRefused refused) {
-                if (writer.mayRefuse()) {
+                if (writer.cells().isDryRun()) {
                     throw refused;
                 }
                 writer.mark(target, Stale.MISMATCHED);

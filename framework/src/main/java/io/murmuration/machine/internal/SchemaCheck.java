@@ -7,9 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -122,20 +120,6 @@ public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kind
                 + " again. If it was renamed, "
                 + (kind ? "use .kind(name, " + quoted + ", builder)" : "add .formerly(" + quoted + ") to the table")
                 + ". To delete its data, add " + (kind ? ".droppingKind(" : ".droppingTable(") + quoted + ").";
-    }
-
-    /** The relations that this release would write in place of a stored one, because of a rename or a swap. */
-    public Set<String> substitutes() {
-        Set<String> differing = differences().keySet();
-        Set<String> all = new TreeSet<>(differing);
-        for (String name : declared.relations().keySet()) {
-            if (!stored.relations().containsKey(name)
-                    && differing.stream()
-                            .anyMatch(old -> StoredRelations.isKind(old) == StoredRelations.isKind(name))) {
-                all.add(name);
-            }
-        }
-        return all;
     }
 
     /** Whether the release asks to delete a relation. A kind takes its tables with it. */

@@ -1,5 +1,6 @@
 package io.murmuration.sharding.shard;
 
+import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.spi.StateWrapper;
 
 /**
@@ -7,7 +8,18 @@ import io.murmuration.machine.spi.StateWrapper;
  *
  * @param mailbox its sequence numbers and pauses
  */
-public record ShardState<S>(Mailbox mailbox, S content) implements StateWrapper<S> {
+public record ShardState<S>(Mailbox mailbox, S content) implements StateWrapper<S>, LoggedWrapper {
+
+    @Override
+    public byte[] changeFrom(LoggedWrapper before, Object command) {
+        return MailboxChange.between(((ShardState<?>) before).mailbox, mailbox, command);
+    }
+
+    @Override
+    public ShardState<S> changedBy(byte[] change) {
+        return new ShardState<>(MailboxChange.apply(mailbox, change), content);
+    }
+
     @Override
     public ShardState<S> withContent(S next) {
         return new ShardState<>(mailbox, next);

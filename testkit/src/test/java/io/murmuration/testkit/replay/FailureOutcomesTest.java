@@ -98,13 +98,18 @@ final class FailureOutcomesTest {
         if (sharded) {
             traits.add(Trait.SHARD);
         }
-        if (cause == FailureCause.UNHANDLED) {
+        if (cause == FailureCause.UNHANDLED || cause == FailureCause.FOLD_FAILED) {
             traits.add(Trait.STRICT);
         }
         Application application = APPLICATIONS.computeIfAbsent(traits, Application::new);
         application.removed = "";
         application.refusedAnswers = 0;
-        LeaderScript leader = new LeaderScript(application, FeatureLevel.LATEST, false);
+        application.upgrade = cause == FailureCause.UPGRADE_PENDING ? new Do("upgraded", "throw") : null;
+        // Only entities have all origins, and they stop only without logged results.
+        LeaderScript leader = new LeaderScript(
+                application,
+                cause == FailureCause.UNHANDLED ? FeatureLevel.CHECKED_REPLAY : FeatureLevel.LATEST,
+                false);
         // A full heap does not limit a small group, and an empty table needs no index build.
         leader.run("ballast", "fill *200 20");
         return leader;
@@ -113,7 +118,7 @@ final class FailureOutcomesTest {
     private static String instructionFor(FailureCause cause) {
         return switch (cause) {
             case BACKLOG_FULL -> "emit other, send c, send c";
-            case KEYS_FULL -> "reply done";
+            case KEYS_FULL, UPGRADE_PENDING -> "reply done";
             case NO_MEMORY -> "fill text 3";
             case INDEX_NOT_READY -> "texts";
             case SENT_TOO_LARGE -> "send c > *5000";
@@ -121,7 +126,7 @@ final class FailureOutcomesTest {
             case BAD_VALUE -> "fill *132000";
             case INVALID_ROWS -> "put , ";
             case INVALID_KEY -> "send , ";
-            case FOLD_THREW, UNHANDLED -> "throw";
+            case FOLD_THREW, FOLD_FAILED, UNHANDLED -> "throw";
         };
     }
 
@@ -139,6 +144,10 @@ final class FailureOutcomesTest {
         leader.beforeDryRun = payload -> {
             if (cause == FailureCause.NO_MEMORY && Lines.of(payload).contains(marker)) {
                 leader.fillHeap(130);
+            } else if (cause == FailureCause.UPGRADE_PENDING
+                    && Lines.of(payload).contains(marker)) {
+                leader.beforeDryRun = any -> {};
+                leader.activateAheadOfQueue(1);
             }
         };
         // Only the hard ceiling stops every sent command.
@@ -198,6 +207,10 @@ final class FailureOutcomesTest {
                     leader.pass(9_000);
                     leader.run("a", "");
                 });
+            case UPGRADE_PENDING -> {
+                leader.application.removed = "throw";
+                leader.elect();
+            }
             case NO_MEMORY -> leader.fillHeap(0);
             case INDEX_NOT_READY -> leader.activate(FeatureLevel.LATEST, 1);
             default -> leader.application.removed = instructionFor(cause);
@@ -215,7 +228,8 @@ final class FailureOutcomesTest {
             leader.intervene(SystemCommand.Kind.RETRY_TIMERS, "");
             assertThat(leader.handlerCalls).as("calls of the handler").isEqualTo(handlerCalls);
         }
-        boolean isFinal = outcome == RefusalOutcome.FAILED || outcome == RefusalOutcome.REFUSED;
+        boolean isFinal = (outcome == RefusalOutcome.FAILED && cause != FailureCause.FOLD_FAILED)
+                || outcome == RefusalOutcome.REFUSED;
         assertThat(leader.valueOf("b")).as("times applied").isEqualTo(isFinal ? 0 : 1);
         assertThat(leader.replica.pending().timers()).isEmpty();
         assertThat(leader.replica.pending().effects()).isEmpty();

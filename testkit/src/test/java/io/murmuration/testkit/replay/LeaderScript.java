@@ -102,6 +102,13 @@ final class LeaderScript {
         append(new Payload.MembersSet(members));
     }
 
+    /** Activates a machine version while other entries wait for their dry run. */
+    void activateAheadOfQueue(int version) {
+        members = members.withMachineVersion(version);
+        continues = false;
+        commit(entry(0, new Payload.MembersSet(members)));
+    }
+
     /** Opens the session that later commands use. */
     long open(int gateway) {
         submit(new Payload.OpenSession(new UUID(0, gateway), "g" + gateway));
@@ -257,9 +264,12 @@ final class LeaderScript {
                 .mapToObj(at -> entry(at, queue.get(at)))
                 .toList();
         replica.dryRun = null;
-        replica.tell(new MachineMessage.RunDry(new DryRun(log.entries.size(), batch, continues)));
+        replica.tell(new MachineMessage.RunDry(new DryRun(log.entries.size(), batch, continues, true)));
         continues = true;
         DryRun.Result result = replica.dryRun;
+        if (result.first() != null) {
+            queue.add(0, result.first());
+        }
         for (Entry entry : batch.subList(0, result.count())) {
             Payload decision = result.replaced().getOrDefault(entry.index(), queue.remove(0));
             if (decision instanceof Payload.NoOp && !decision.equals(entry.payload())) {

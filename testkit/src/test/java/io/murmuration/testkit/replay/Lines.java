@@ -32,6 +32,8 @@ final class Lines {
     static String of(Payload payload) {
         if (payload instanceof Payload.Proposed proposed) {
             return of(proposed.command());
+        } else if (payload instanceof Payload.Evaluated evaluated) {
+            return of(evaluated.original()) + " RESULT " + evaluated.result().length;
         } else if (payload instanceof Payload.Aborted aborted) {
             return of(aborted.original()) + " ABORTED " + aborted.reply().cause();
         } else if (payload instanceof Payload.Held held) {

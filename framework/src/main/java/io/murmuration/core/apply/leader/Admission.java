@@ -5,7 +5,6 @@ import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.PreparedEntry;
-import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.ManagedState;
@@ -17,11 +16,9 @@ import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.SchemaChange;
-import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.spi.EntityRefused;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,8 +101,7 @@ final class Admission {
         }
         String why = Objects.requireNonNull(change.fold().result().reason());
         if (next.timer() != null && next.timer().key().startsWith(ManagedState.Timer.VERSION)) {
-            why += " An upgrade command is replayed, so do not change it. Discard this timer, and repeat the command"
-                    + " with a valid key in the next machine version.";
+            why += " Discard this timer, and repeat the command with a valid key in the next machine version.";
         }
         return new Refusal(FailureCause.INVALID_KEY, why, change.command().manifest(), Refusals.of(why), "");
     }
@@ -136,17 +132,19 @@ final class Admission {
     /** Finds the cause of a failed evaluation. */
     Refusal refusalOf(PreparedEntry next, FoldFailed failure) {
         Throwable thrown = failure.getCause();
-        boolean handled = blueprint.machine().options().rejectsOnException()
-                || thrown instanceof EntityRefused
-                || isOfDroppedKind(next.timer());
-        String unreadable = handled && next.timer() != null && state.rules().holdsTimers()
+        boolean handled = blueprint.machine().options().rejectsOnException() || thrown instanceof EntityRefused;
+        String unreadable = (handled || state.logsResults())
+                        && next.timer() != null
+                        && state.rules().holdsTimers()
                 ? UnreadableValues.whyNot(next.timer(), blueprint.machine(), blueprint.codec())
                 : null;
         if (unreadable != null) {
             return new Refusal(FailureCause.UNREADABLE, unreadable, failure);
         }
         if (thrown == null || !handled || !failure.foldThrew()) {
-            return new Refusal(FailureCause.UNHANDLED, failure.problem(), failure);
+            return state.logsResults()
+                    ? new Refusal(FailureCause.FOLD_FAILED, ReplyLimits.truncated(failure.problem()), failure)
+                    : new Refusal(FailureCause.UNHANDLED, failure.problem(), failure);
         }
         String why = ReplyLimits.truncated(
                 "The fold for " + failure.command() + " threw " + FoldFailed.describe(thrown) + ".");
@@ -158,16 +156,6 @@ final class Admission {
         }
         return new Refusal(
                 thrown instanceof EntityRefused ? FailureCause.BAD_VALUE : FailureCause.FOLD_THREW, why, failure);
-    }
-
-    /** Such a timer is set aside until it is erased with its kind. */
-    private boolean isOfDroppedKind(ManagedState.@Nullable Timer timer) {
-        ReplicaSchema schema = state.schema();
-        return timer != null
-                && schema != null
-                && Stream.concat(schema.dropping().stream(), schema.dropped().stream())
-                        .anyMatch(name ->
-                                StoredRelations.isKind(name) && timer.key().startsWith(name + "/"));
     }
 
     RefusalOutcome outcomeOf(PreparedEntry next, Refusal refusal) {

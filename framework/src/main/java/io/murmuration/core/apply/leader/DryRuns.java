@@ -8,12 +8,11 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
-import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.table.TableFailed;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -30,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class DryRuns {
     private static final long COPY_BYTES_MIN = 16 << 10;
     private static final long COPY_BYTES_MAX = 1 << 20;
+
+    /** A dry run ends once its entries fill a message. */
+    private static final long RESULT_BYTES_MAX = 128 << 10;
 
     private final Blueprint<?> blueprint;
     private final AppliedState<?> committed;
@@ -100,6 +102,17 @@ final class DryRuns {
 
     void copied(DryRunCopy result) {
         copying = false;
+        if (result.failure != null
+                && committed.schema() != null
+                && committed.rules().storesSchema()) {
+            // No command can be logged without its result, so another member must lead.
+            throw result.failure instanceof TableFailed disk
+                    ? disk
+                    : new IllegalStateException(
+                            "The leader of group " + blueprint.group()
+                                    + " cannot copy its state. Make the state's wrappers immutable.",
+                            result.failure);
+        }
         AppliedState<?> state = result.state;
         uncopyable = request != null && state == null;
         if (request != null && state != null) {
@@ -107,7 +120,7 @@ final class DryRuns {
             if (table != null) {
                 state.replaceTable(table.guardedBy(guard));
             }
-            copy = new SpeculativeState(state, result.mutable, committed, sent, room);
+            copy = new SpeculativeState(state, result.mutable, committed, sent, room, port);
         }
         if (result.failure != null) {
             port.report(
@@ -132,11 +145,8 @@ final class DryRuns {
         }
         if (copy != null) {
             copy.state.trimTable();
-            ReplicaSchema schema = committed.schema();
-            if (schema != null && !schema.mismatched().isEmpty()) {
-                copy.state.distrust(
-                        List.copyOf(schema.mismatched()), committed.applied().index());
-            }
+            committed.distrustAs(copy.state);
+            copy.state.distrustAs(committed);
         }
         answer(keyBytesMax);
         TableMemory.of(committed.state())
@@ -199,9 +209,8 @@ final class DryRuns {
     }
 
     private DryRun.Result run(DryRun next, SpeculativeState speculative, long keyBytesMax) {
-        Payload first = next.mayPrepend()
-                ? speculative.descriptionBefore(next.entries().get(0).payload())
-                : null;
+        Payload first =
+                next.mayPrepend() ? speculative.requiredBefore(next.entries().get(0)) : null;
         if (first != null) {
             return next.after(first);
         }
@@ -209,18 +218,30 @@ final class DryRuns {
         TableMemory memory = TableMemory.of(committed.state());
         long usedMax = memory.usedBytes() + Machine.SLICE_ROW_BYTES;
         int count = 0;
+        long resultBytes = 0;
         while (count < next.entries().size()
                 && copy != null
+                && resultBytes < RESULT_BYTES_MAX
                 && memory.usedBytes() < usedMax
                 && (count == 0 || !speculative.needsFreshCopy())
                 && (count == 0 || hasRoom())) {
             Entry entry = next.entries().get(count++);
             if (entry.payload() instanceof Payload.SchemaChanged asked) {
-                replaced.put(entry.index(), speculative.advanceSchema(entry, asked, port::warn));
+                Payload logged = speculative.advanceSchema(entry, asked);
+                replaced.put(entry.index(), logged);
+                resultBytes += logged.size();
+                if (count < next.entries().size()
+                        && speculative.requiredBefore(next.entries().get(count)) != null) {
+                    break;
+                }
                 continue;
             }
             SpeculativeState.Decision decision = speculative.advance(entry, keyBytesMax);
-            if (decision != null && decision.outcome() == RefusalOutcome.STOPS) {
+            Payload evaluated = speculative.takeEvaluated(entry.payload());
+            if (evaluated != null) {
+                replaced.put(entry.index(), evaluated);
+                resultBytes += evaluated.size();
+            } else if (decision != null && decision.outcome() == RefusalOutcome.STOPS) {
                 dropCopy();
             } else if (decision != null) {
                 replaced.put(entry.index(), decision.payload());

@@ -21,6 +21,8 @@ public enum FailureCause {
     KEYS_FULL(OVERLOADED, EXEMPT, EXEMPT, EXEMPT, EXEMPT, EXEMPT),
     NO_MEMORY(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     INDEX_NOT_READY(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
+    /** The command of a machine version has failed, and no other may overtake it. */
+    UPGRADE_PENDING(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     SENT_TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** This release cannot read a stored command or effect. The delivery of an effect fails before any dry run. */
     UNREADABLE(EXEMPT, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
@@ -31,7 +33,9 @@ public enum FailureCause {
     /** The key of its entity, or of one that it sends a command to, is invalid. */
     INVALID_KEY(REFUSED, SET_ASIDE, SET_ASIDE, RETRIED, REFUSED, RETRIED),
     FOLD_THREW(FAILED, SET_ASIDE, SET_ASIDE, RETRIED, RETRIED, RETRIED),
-    /** The machine does not reject on exceptions. */
+    /** A machine with logged results does not reject on exceptions. The idempotency key stays free for the fix. */
+    FOLD_FAILED(FAILED, SET_ASIDE, SET_ASIDE, RETRIED, RETRIED, RETRIED),
+    /** Any other machine does not reject on exceptions. */
     UNHANDLED(STOPS, STOPS, STOPS, STOPS, STOPS, STOPS);
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable

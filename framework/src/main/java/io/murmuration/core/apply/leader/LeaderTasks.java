@@ -224,6 +224,7 @@ public final class LeaderTasks {
             return;
         }
         steppedAt = now;
+        state.distrustAs(state);
         withheld.expire(now);
         retention.step(now);
         if (reports != null) {

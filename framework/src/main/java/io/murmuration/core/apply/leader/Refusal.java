@@ -5,6 +5,7 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.KeyedCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,9 +51,16 @@ record Refusal(
         };
     }
 
+    private static Payload withoutKey(Payload payload) {
+        return payload instanceof Payload.Proposed asked
+                ? new Payload.Proposed(
+                        asked.session(), asked.sequence(), asked.lowest(), KeyedCommand.commandOf(asked.command()))
+                : payload;
+    }
+
     private Payload aborted(Payload original, String text) {
         return new Payload.Aborted(
-                original,
+                cause == FailureCause.FOLD_FAILED ? withoutKey(original) : original,
                 new Reply.Aborted(
                         cause.isTemporary() ? Reply.Aborted.Cause.BACKLOG_FULL : Reply.Aborted.Cause.FOLD_THREW, text));
     }

@@ -46,7 +46,7 @@ final class RefusalLog {
                     + switch (refusal.cause()) {
                         case NO_MEMORY -> "(the heap has no room for its rows)";
                         case UNREADABLE -> "(this release cannot read its command) " + details;
-                        case FOLD_THREW -> "(its fold threw) " + details;
+                        case FOLD_THREW, FOLD_FAILED -> "(its fold threw) " + details;
                         default -> "(its entity is refused) " + index;
                     };
         }

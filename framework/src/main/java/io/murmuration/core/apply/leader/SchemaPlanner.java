@@ -43,6 +43,7 @@ final class SchemaPlanner {
     private final Set<String> erased = new HashSet<>();
     private @Nullable IndexStates planned;
     private long awaitedChanges;
+    private int upgradedTo;
     private long turn;
     private long askAt = Deadline.NEVER;
     private long wakeAt = Deadline.NEVER;
@@ -94,6 +95,10 @@ final class SchemaPlanner {
     }
 
     private @Nullable SchemaChange choose(IndexStates indices, long now) {
+        if (schema.upgrade() != null && upgradedTo < state.managed().version) {
+            upgradedTo = state.managed().version;
+            return new SchemaChange(Step.UPGRADE, "");
+        }
         for (var found : reports.stale(SchemaReport::mismatched, now).entrySet()) {
             if (indices.maintained().containsKey(found.getKey())) {
                 return invalidation(found.getKey(), found.getValue());

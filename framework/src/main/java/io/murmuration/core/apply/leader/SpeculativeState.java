@@ -6,13 +6,13 @@ import io.murmuration.core.apply.EntryApplier;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.result.ResultWriter;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +31,22 @@ final class SpeculativeState {
     private final EntryApplier applier;
     private final GrowthCheck growth;
     private final Admission admission;
+    private final ResultWriter results;
+    private final Upgrades upgrades;
+    private final LeaderPort port;
+    private byte @Nullable [] result;
     private long repliesEvictedAt = -REPLY_BYTES_MAX;
 
     /** What becomes of an entry that is not admitted. The payload is logged in its place. */
     record Decision(PreparedEntry entry, Refusal refusal, RefusalOutcome outcome, Payload payload) {}
 
     SpeculativeState(
-            AppliedState<?> copy, boolean mutable, AppliedState<?> committed, SentCommands sent, HeapQuota room) {
+            AppliedState<?> copy,
+            boolean mutable,
+            AppliedState<?> committed,
+            SentCommands sent,
+            HeapQuota room,
+            LeaderPort port) {
         this.state = copy;
         this.mutable = mutable;
         this.committed = committed;
@@ -46,6 +55,9 @@ final class SpeculativeState {
         this.applier = new EntryApplier(copy, command -> 0);
         this.growth = new GrowthCheck(room, copy.blueprint().machine().options());
         this.admission = new Admission(copy, sent, growth);
+        this.results = new ResultWriter(copy);
+        this.upgrades = new Upgrades(copy, results);
+        this.port = port;
     }
 
     /**
@@ -74,26 +86,39 @@ final class SpeculativeState {
         return new Decision(next, refusal, outcome, payload);
     }
 
-    /** Returns this release's description, if it must be logged before a payload. */
+    /** Returns what to log for the payload that was just admitted, or null to log it as it is. */
     @Nullable
-    Payload descriptionBefore(Payload next) {
+    Payload takeEvaluated(Payload admitted) {
+        byte[] bytes = result;
+        result = null;
+        return bytes == null ? null : new Payload.Evaluated(admitted, bytes);
+    }
+
+    /** Returns this release's description or an upgrade, if that must be logged before an entry. */
+    @Nullable
+    Payload requiredBefore(Entry next) {
         ReplicaSchema schema = state.schema();
-        if (schema == null
-                || !state.rules().storesSchema()
-                || schema.isCurrent()
-                || (next instanceof Payload.SchemaChanged asked
-                        && SchemaChange.parse(asked.change()).step() == Step.DESCRIBE)) {
+        if (schema == null || !state.rules().storesSchema()) {
             return null;
         }
-        return new Payload.SchemaChanged(schema.description().text());
+        Step step = next.payload() instanceof Payload.SchemaChanged asked
+                ? SchemaChange.parse(asked.change()).step()
+                : null;
+        if (!schema.isCurrent()) {
+            return step == Step.DESCRIBE
+                    ? null
+                    : new Payload.SchemaChanged(schema.description().text());
+        }
+        return step != Step.UPGRADE && upgrades.isDue(next) ? Upgrades.UPGRADE : null;
     }
 
     /** Applies a change of the schema or what replaces it, and returns what to log. */
-    Payload advanceSchema(Entry entry, Payload.SchemaChanged asked, Consumer<String> warnings) {
+    Payload advanceSchema(Entry entry, Payload.SchemaChanged asked) {
+        ResultWriter.Written written = null;
         SchemaChange change = SchemaChange.parse(asked.change());
         String blocked = change.step() == Step.BUILD ? admission.checkBuild(change, entry.index()) : null;
         if (blocked != null) {
-            warnings.accept("the build of the index " + change.target() + " is blocked (" + blocked + ")");
+            port.warn("the build of the index " + change.target() + " is blocked (" + blocked + ")");
             change = new SchemaChange(
                     Step.BLOCK,
                     change.target(),
@@ -101,10 +126,16 @@ final class SpeculativeState {
         } else if (change.step() == Step.DESCRIBE) {
             // A machine version may have been activated while it was queued.
             change = Objects.requireNonNull(state.schema()).description();
+        } else if (change.step() == Step.UPGRADE) {
+            Upgrades.Attempt attempt = upgrades.attempt(PreparedEntry.of(entry, state), port);
+            change = attempt.change();
+            written = attempt.result();
         }
         Payload payload = new Payload.SchemaChanged(change.text());
-        apply(PreparedEntry.of(new Entry(entry.id(), entry.timeMillis(), payload), state), null);
-        return payload;
+        apply(
+                PreparedEntry.of(new Entry(entry.id(), entry.timeMillis(), payload), state),
+                written == null ? null : written.change());
+        return written == null ? payload : new Payload.Evaluated(payload, written.bytes());
     }
 
     private @Nullable Refusal applyIfAdmitted(PreparedEntry next, long keyBytesMax) {
@@ -114,15 +145,29 @@ final class SpeculativeState {
         }
         Refusal refusal =
                 next.keyed() != null && keyBytesMax > 0 ? admission.checkKey(next.keyed(), keyBytesMax) : null;
+        refusal = refusal == null ? upgrades.refusal() : refusal;
         if (refusal != null) {
             return refusal;
         }
         Change change = state.evaluator().evaluate(next);
         refusal = admission.check(next, change);
         if (refusal == null) {
-            apply(next, change);
+            apply(next, state.logsResults() ? logged(next, change) : change);
         }
         return refusal;
+    }
+
+    /** This state advances by what the replicas will read, so that it cannot differ from theirs. */
+    private Change logged(PreparedEntry next, Change change) {
+        ResultWriter.Written written = results.write(next, change);
+        if (change.replyLoss() != null && next.payload() instanceof Payload.Proposed) {
+            port.report(
+                    "a reply is lost (it cannot be encoded unchanged) command="
+                            + change.fold().command().getClass().getName() + " index=" + next.index(),
+                    change.replyLoss());
+        }
+        result = written.bytes();
+        return written.change();
     }
 
     private void apply(PreparedEntry next, @Nullable Change change) {

@@ -141,7 +141,7 @@ public final class RowFormat {
         return in;
     }
 
-    private static RowOutput write(RowOutput out, Reply reply) {
+    public static RowOutput write(RowOutput out, Reply reply) {
         if (reply instanceof Reply.Replied replied) {
             return out.number(REPLIED).encoded(replied.value());
         } else if (reply instanceof Reply.Declined declined) {
@@ -157,7 +157,7 @@ public final class RowFormat {
         throw new InvariantViolation("An idempotency key cannot have the reply " + reply + ".");
     }
 
-    private static Reply reply(RowInput in) {
+    public static Reply reply(RowInput in) {
         return switch ((int) in.number()) {
             case REPLIED -> new Reply.Replied(in.encoded());
             case DECLINED -> new Reply.Declined(in.text());

@@ -38,7 +38,7 @@ public final class RowInput {
         return new String(units);
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         int length = length();
         position += length;
         return Arrays.copyOfRange(bytes, position - length, position);

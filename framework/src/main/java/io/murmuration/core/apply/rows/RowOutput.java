@@ -7,6 +7,12 @@ import java.util.Arrays;
 public final class RowOutput {
     private static final int NUMBER_BYTES_MAX = 10;
 
+    /** Room for a few fields after a large one, which saves copying that again. */
+    private static final int SLACK_BYTES = 64;
+
+    /** Beyond this size, the buffer grows by less than its own size. */
+    private static final int GROWTH_BYTES = 1 << 20;
+
     private byte[] bytes = new byte[96];
     private int size;
 
@@ -46,8 +52,13 @@ public final class RowOutput {
 
     private void reserve(int more) {
         if (size + more > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(size + more, 2 * bytes.length));
+            bytes = Arrays.copyOf(
+                    bytes, Math.max(size + more + SLACK_BYTES, size + Math.min(size, size / 4 + GROWTH_BYTES)));
         }
+    }
+
+    public int size() {
+        return size;
     }
 
     public byte[] finish() {

@@ -2,15 +2,19 @@ package io.murmuration.core.apply.schema;
 
 import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.feed.FeedRows;
+import io.murmuration.core.apply.feed.FeedTable;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.MachineRpc.SchemaReport;
 import io.murmuration.core.model.text.Remedy;
+import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.IndexCheck;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.internal.IndexStates.Stale;
 import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.internal.SchemaCheck;
@@ -18,6 +22,7 @@ import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,14 +61,17 @@ public final class ReplicaSchema {
     private @Nullable IndexStates indices;
     private @Nullable List<String> undeclaredData;
 
-    /** The relation of each index that is still intact here, although this release cannot maintain it. */
-    private Map<String, String> unmaintained = Map.of();
+    private @Nullable IndexCheck rowCheck;
+    private @Nullable FeedRows describedFeed;
+
+    /** The relations that results have written under the present description. */
+    private final Set<String> seen = new HashSet<>();
 
     /** What is kept of the two descriptions, whose types may be large. */
     private record Comparison(
             boolean stored,
             boolean current,
-            Set<String> substitutes,
+            @Nullable PendingUpgrade upgrade,
             Map<String, String> indices,
             Set<String> dropping,
             Set<String> dropped,
@@ -110,7 +118,7 @@ public final class ReplicaSchema {
         }
         reset.forEach(id -> resetAt.put(id, index));
         mismatched.removeAll(reset);
-        if (change.step() == Step.DESCRIBE || change.step() == Step.DROP) {
+        if (change.step() == Step.DESCRIBE || change.step() == Step.DROP || change.isOfUpgrade()) {
             comparison = null;
         } else if (change.step() == Step.ERASE) {
             undeclaredData = null;
@@ -119,36 +127,54 @@ public final class ReplicaSchema {
         changes++;
     }
 
-    /** Whether a fold has written a table or kind that the leader knows under another name. */
-    public boolean misplaces(List<RowTable.Edit> edits) {
-        Set<String> substitutes = comparison().substitutes();
-        return !substitutes.isEmpty() && relationsOf(edits).anyMatch(substitutes::contains);
-    }
-
-    /** Marks the indices that the edits of a fold, which are in the store, have left behind. */
-    public void written(List<RowTable.Edit> edits, long index) {
-        if (!isStored()) {
-            return;
-        }
+    /** Notes any index that the edits of a fold have marked. */
+    public void written(List<RowTable.Edit> edits) {
         for (int at = 0; at < edits.size(); at++) {
             indices = IndexStates.isMark(edits.get(at).key()) ? null : indices;
         }
-        var unused = indices();
-        if (!unmaintained.isEmpty()) {
-            unmaintained.forEach((id, relation) -> {
-                if (relationsOf(edits).anyMatch(relation::equals)) {
-                    store.replace(
-                            ((RowTable) IndexStates.marked(store.table(), id, Stale.OUTDATED, index)).withoutWrite());
-                    indices = null;
-                }
-            });
-        }
     }
 
-    private static Stream<String> relationsOf(List<RowTable.Edit> edits) {
-        return edits.stream()
-                .filter(edit -> edit.value() != null && CellKeys.holdsValue(edit.key()))
-                .map(edit -> StoredRelations.nameOf(edit.key()));
+    /** Returns true for the first value of each relation that another release writes, which may make it a refusal. */
+    public boolean isFirstOfOtherRelease(byte[] key) {
+        return !isCurrent() && seen.add(StoredRelations.nameOf(key));
+    }
+
+    /**
+     * Compares the logged index entries of a value with this release's. Returns whether another index is mismatched.
+     */
+    public boolean findsMismatch(byte[] key) {
+        if (indices().maintained().isEmpty()) {
+            return false;
+        }
+        if (rowCheck == null) {
+            rowCheck = new IndexCheck(kinds, store.table());
+        }
+        int known = mismatched.size();
+        rowCheck.checkRow(store.table(), key, mismatched::add);
+        indices = mismatched.size() > known ? null : indices;
+        return indices == null;
+    }
+
+    /** The machine version that is active, but whose command has not been applied; otherwise null. */
+    public @Nullable PendingUpgrade upgrade() {
+        return comparison().upgrade();
+    }
+
+    /** The feed of the description, for a release that declares none. */
+    public @Nullable FeedRows describedFeed() {
+        return isStored() ? describedFeed : null;
+    }
+
+    private @Nullable FeedRows feedOf(String description) {
+        String[] words = description.split(" ", -1);
+        return description.isEmpty()
+                ? null
+                : new FeedRows(
+                        new FeedTable(store),
+                        new MachineOptions.Publishing(
+                                Object.class,
+                                Duration.ofMillis(Long.parseLong(words[words.length - 2])),
+                                Long.parseLong(words[words.length - 1])));
     }
 
     /** A check of the state at a log index has found these indices to differ from their rows. */
@@ -212,10 +238,12 @@ public final class ReplicaSchema {
                     name -> !check.drops(name) || check.stored().dropped().contains(name));
             Set<String> undescribed = kinds.relations();
             undescribed.removeAll(check.stored().relations().keySet());
+            seen.clear();
+            describedFeed = feedOf(check.stored().feed());
             comparison = new Comparison(
                     stored,
                     stored && check.next().text().equals(check.stored().text()),
-                    check.substitutes(),
+                    PendingUpgrade.in(store.table()),
                     check.declared().indices(),
                     dropping,
                     check.stored().dropped(),
@@ -228,13 +256,8 @@ public final class ReplicaSchema {
     /** With a description, this is the same object until something of it changes. */
     public IndexStates indices() {
         if (indices == null || !isStored()) {
-            IndexStates read = IndexStates.read(store.table());
-            unmaintained = new TreeMap<>(read.maintained());
-            unmaintained
-                    .entrySet()
-                    .removeIf(each -> kinds.declares(each.getValue(), each.getKey())
-                            || read.stale().containsKey(each.getKey()));
-            indices = read;
+            indices = IndexStates.read(store.table());
+            rowCheck = null;
         }
         return indices;
     }

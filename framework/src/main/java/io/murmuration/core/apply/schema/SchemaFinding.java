@@ -3,6 +3,7 @@ package io.murmuration.core.apply.schema;
 import io.murmuration.machine.internal.IndexSpec;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.internal.IndexStates.Stale;
+import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredRelations;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ public record SchemaFinding(Kind kind, String sentence) {
         UNDECLARED_DATA,
         INDEX_INVALID,
         INDEX_BLOCKED,
+        UPGRADE_FAILED,
         PENDING
     }
 
@@ -34,6 +36,10 @@ public record SchemaFinding(Kind kind, String sentence) {
                 all.add(new SchemaFinding(
                         Kind.UNDECLARED_DATA, SchemaCheck.undeclared(name) + " Until then, its data is kept."));
             }
+        }
+        PendingUpgrade upgrade = schema.upgrade();
+        if (upgrade != null && !upgrade.failure().isEmpty()) {
+            all.add(new SchemaFinding(Kind.UPGRADE_FAILED, upgrade.failure()));
         }
         IndexStates indices = schema.indices();
         indices.problems()

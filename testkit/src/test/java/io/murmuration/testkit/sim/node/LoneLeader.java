@@ -54,6 +54,7 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
 
     final SimCodec codec = new SimCodec(null, List.of(), true);
     final List<Object> delivered = new ArrayList<>();
+    final List<Entry> log = new ArrayList<>();
     final List<MachineRpc> told = new ArrayList<>();
 
     /** Returns why an effect's attempt fails, or null. */
@@ -63,6 +64,7 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     LeaderTasks tasks;
 
     private final TableSnapshots snapshots;
+    private final Image<?> origin;
     private final ArrayDeque<Payload> appended = new ArrayDeque<>();
     private final ArrayDeque<Attempt> attempts = new ArrayDeque<>();
     private Supplier<DryRunCopy> copy;
@@ -90,9 +92,8 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         Sessions.Table sessions =
                 new Sessions.Table(List.of(new Snapshot.Session(1, ID, "n1", 1, 0, List.of())), List.of());
         Members members = Members.voting(List.of(SELF, SECOND, THIRD)).withFeatureLevel(featureLevel);
-        start(
-                folds,
-                new Image<>(EntryId.NONE, members, LogTime.START, 0, 0, sessions, snapshots.initial(folds.initial())));
+        origin = new Image<>(EntryId.NONE, members, LogTime.START, 0, 0, sessions, snapshots.initial(folds.initial()));
+        start(folds, origin);
     }
 
     /** Starts a release from a snapshot. */
@@ -113,13 +114,22 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
         pass(1);
     }
 
+    /** Applies the whole log on a new replica in the heap. */
+    Machine<?> follower(StateMachine<?> folds) {
+        Machine<?> other = Machine.restored(
+                new Blueprint<>("test", SECOND, folds, codec, MachineSettings.DEFAULT),
+                origin.withState(folds.initial()));
+        log.forEach(entry -> other.appliedState().fold(entry, null));
+        return other;
+    }
+
     void winNextTerm() {
         tasks.leads(++term);
         commit(new Payload.NoOp());
         pass(1);
     }
 
-    /** Returns what was logged. The key may be null. */
+    /** Returns what was logged, without any result. The key may be null. */
     Payload ask(String key, Command<?> command) {
         Encoded encoded = codec.encode(command);
         sequence++;
@@ -146,7 +156,8 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
             }
         }
         step();
-        return logged;
+        log.add(new Entry(id, millis, logged));
+        return logged.unevaluated();
     }
 
     /** Steps only when the tasks have asked for it, or have got a message. */

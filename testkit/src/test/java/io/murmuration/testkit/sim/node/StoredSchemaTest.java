@@ -424,16 +424,55 @@ class StoredSchemaTest {
     }
 
     @Test
-    void aCommittedFoldThatReadsARemovedIndexAsksForASnapshot() {
-        start(reading(MAIL), FeatureLevel.LATEST, 0);
+    void aFollowerWithoutAnIndexAppliesTheFoldsThatHaveReadIt() {
+        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
+        deploy(reading(MAIL).index(MAIL));
+        join(9, "User1");
 
-        assertThatThrownBy(() -> follow(new Payload.Proposed(1, 9, 9, leader.codec.encode(new Join("t", "a", "b")))))
-                .hasMessageContaining("take a snapshot on every member")
-                .isInstanceOfSatisfying(
-                        FoldFailed.class,
-                        failure -> assertThat(failure.needsSnapshot(
-                                        leader.machine.blueprint().machine().options(), leader.machine.members(), "n1"))
-                                .isTrue());
+        Entities<?> followed =
+                (Entities<?>) leader.follower(reading(MAIL).build()).state();
+
+        assertThat(followed.find("team").orElseThrow()).isEqualTo(new Team(1));
+    }
+
+    @Test
+    void aFollowerWithAnotherFunctionRefusesTheLoggedEntries() {
+        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
+
+        Entities<?> same = (Entities<?>)
+                leader.follower(teams(MEMBERS).index(MAIL).build()).state();
+        Entities<?> changed = (Entities<?>)
+                leader.follower(teams(MEMBERS).index(LOWER).build()).state();
+
+        assertThat(same.rows(MAIL.is("User1")).entries()).hasSize(1);
+        assertThatThrownBy(() -> changed.rows(LOWER.is("user1"))).hasMessageContaining("does not match");
+    }
+
+    @Test
+    void aReleaseThatWouldMisreadALoggedResultIsRefused() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 1);
+
+        assertThatThrownBy(() -> leader.follower(teams(PEOPLE).build())).hasMessageContaining(".formerly(");
+        assertThatThrownBy(() -> leader.follower(teamsWithoutRows()
+                        .table(Table.of("members", Room.class))
+                        .build()))
+                .hasMessageContaining("holds values of the type");
+        assertThat(leader.follower(teamsWithoutRows().droppingTable("members").build())
+                        .applied())
+                .isEqualTo(leader.machine.applied());
+    }
+
+    @Test
+    void aMismatchThatAQueryMeetsInvalidatesTheIndexBeforeAnyScan() {
+        start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
+        deploy(teams(MEMBERS).index(LOWER));
+
+        assertThatThrownBy(() -> count(LOWER.all())).hasMessageContaining("does not match");
+
+        assertThatThrownBy(() -> count(LOWER.is("user1"))).hasMessageContaining("does not match");
+        leader.step();
+        leader.pass(1);
+        assertThat(schema().indices().problems()).containsOnlyKeys("members.mail");
     }
 
     /** Applies an entry of another leader. */
@@ -450,9 +489,11 @@ class StoredSchemaTest {
         deploy(teams(MEMBERS).index(MAIL).onAnswer(Join.class, (team, rows, join, answer, meta) -> Applied.of(team)));
         var request = new Request<>(LoneLeader.ID, "", "other", "key", new Join("team", "a", "y".repeat(2_000)));
 
-        follow(new Payload.Proposed(1, 999, 999, leader.codec.encode(request)));
+        leader.ask(null, request);
 
-        assertThat(count(MEMBERS.all())).isOne();
+        Entities<?> withoutIndex =
+                (Entities<?>) leader.follower(teams(MEMBERS).build()).state();
+        assertThat(withoutIndex.rows(MEMBERS.all()).entries()).hasSize(1);
     }
 
     @Test

@@ -1,0 +1,52 @@
+package io.murmuration.core.apply.result;
+
+import io.murmuration.core.apply.rows.RowOutput;
+import io.murmuration.machine.internal.LoggedWrapper;
+
+/**
+ * The codes of a logged result. It is a reply, a series of operations, and {@link #END}, in the fields of
+ * {@link RowOutput}. They are stored, so what a released code does must never change, and a new one needs a feature
+ * level.
+ */
+final class Operations {
+
+    static final int END = 0;
+
+    /** The key of a cell and its value, which is empty for a deletion. Each cell occurs once. */
+    static final int PUT = 1;
+
+    /** The key of a cell, the checksum of its present value, and a {@link Delta} from that. */
+    static final int PATCH = 2;
+
+    /** The key of the entity that owns the following actions, and the idempotency key. */
+    static final int OWNER = 3;
+
+    /** A timer's key, its delay in milliseconds, and its command. */
+    static final int SCHEDULE = 4;
+
+    /** A timer's key. */
+    static final int CANCEL = 5;
+
+    /** An effect's key and value. */
+    static final int EMIT = 6;
+
+    /** An event's key and value. */
+    static final int PUBLISH = 7;
+
+    /** The hash by which a retry with the same idempotency key is recognized. */
+    static final int CONTENTS = 8;
+
+    /** The key of the timer that has fired. An entry names its effect by itself. */
+    static final int TIMER = 9;
+
+    /** The command, if neither the entry nor its timer holds it. */
+    static final int COMMAND = 10;
+
+    /** The state's wrappers, encoded as in a snapshot. */
+    static final int WRAPPERS = 11;
+
+    /** The change of a {@link LoggedWrapper}. */
+    static final int WRAPPER_CHANGE = 12;
+
+    private Operations() {}
+}

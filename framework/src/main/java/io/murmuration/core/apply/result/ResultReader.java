@@ -1,0 +1,140 @@
+package io.murmuration.core.apply.result;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.Diverged;
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.rows.RowFormat;
+import io.murmuration.core.apply.rows.RowInput;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.LoggedWrapper;
+import io.murmuration.machine.spi.EntityState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the {@link Operations} of one result into a change of a state. It changes nothing, and ignores the release's
+ * folds and declarations. Not thread-safe; on the hot path.
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public final class ResultReader {
+
+    private final RowInput in;
+    private final PreparedEntry next;
+    private final AppliedState<?> state;
+    private final RowTable table;
+
+    /** On the leader, the same cells as its fold has read them. */
+    private final @Nullable List<RowTable.Edit> evaluated;
+
+    private final List<RowTable.Edit> edits = new ArrayList<>(2);
+    private final List<ManagedTables.Prepared> actions = new ArrayList<>(0);
+    private Object wrappers;
+    private @Nullable Encoded command;
+    private @Nullable String timer;
+    private long contents;
+
+    /** Stands for the value of an action, which is stored as it was logged. */
+    private enum Undecoded implements Command<Void> {
+        VALUE
+    }
+
+    ResultReader(byte[] result, PreparedEntry next, AppliedState<?> state, @Nullable List<RowTable.Edit> evaluated) {
+        this.in = new RowInput(result);
+        this.next = next;
+        this.state = state;
+        this.table = Objects.requireNonNull(state.table());
+        this.evaluated = evaluated;
+        this.wrappers = EntityState.withoutTable(state.state());
+        this.command = next.command();
+    }
+
+    /**
+     * Reads the result of the next entry.
+     *
+     * @throws FoldFailed if it has an unknown operation, or a delta from another value than this replica's
+     * @throws Diverged if this replica takes the entry for a duplicate, or would fire another timer
+     */
+    public static Change read(byte[] result, PreparedEntry next, AppliedState<?> state) {
+        return new ResultReader(result, next, state, null).read();
+    }
+
+    Change read() {
+        Reply reply = RowFormat.reply(in);
+        for (int code = (int) in.number(); code != Operations.END; code = (int) in.number()) {
+            readOperation(code);
+        }
+        if (command == null
+                || !Objects.equals(
+                        timer, next.timer() == null ? null : next.timer().key())) {
+            throw Diverged.aboutCommand(group(), next.index());
+        }
+        return Change.logged(state.evaluator().metaOf(next), command, wrappers, edits, reply, actions, contents);
+    }
+
+    private void readOperation(int code) {
+        switch (code) {
+            case Operations.PUT -> put(in.bytes(), in.bytes());
+            case Operations.PATCH -> patch(in.bytes(), in.number(), in.bytes());
+            case Operations.OWNER -> edits.add(new RowTable.Edit(in.bytes(), 0, null));
+            case Operations.SCHEDULE ->
+                act(new Action.Schedule(in.text(), Duration.ofMillis(in.number()), Undecoded.VALUE), in.encoded());
+            case Operations.CANCEL -> act(new Action.Cancel(in.text()), null);
+            case Operations.EMIT -> act(new Action.Emit(in.text(), Undecoded.VALUE), in.encoded());
+            case Operations.PUBLISH -> act(new Action.Publish(in.text(), Undecoded.VALUE), in.encoded());
+            case Operations.CONTENTS -> contents = in.number();
+            case Operations.TIMER -> timer = in.text();
+            case Operations.COMMAND -> command = in.encoded();
+            case Operations.WRAPPERS -> wrappers = decode(in.encoded());
+            case Operations.WRAPPER_CHANGE -> wrappers = ((LoggedWrapper) wrappers).changedBy(in.bytes());
+            default ->
+                throw FoldFailed.unreadableResult(
+                        group(), next.index(), new Codec.CodecException("its operation " + code + " is unknown", null));
+        }
+    }
+
+    /** An equal value can have another length on each member, so the log does not say what it replaces. */
+    private void put(byte[] key, byte[] value) {
+        int before = evaluated != null ? evaluated.get(edits.size()).lengthBefore() : table.valueOf(key).length;
+        table.awaitDecodeMemory(value.length);
+        edits.add(new RowTable.Edit(key, before, value));
+    }
+
+    private void patch(byte[] key, long checksum, byte[] delta) {
+        byte[] base = table.valueOf(key);
+        if (Delta.checksum(base) != checksum) {
+            throw FoldFailed.otherBase(group(), next.index());
+        }
+        edits.add(new RowTable.Edit(key, base.length, Delta.apply(base, delta)));
+    }
+
+    private void act(Action action, @Nullable Encoded value) {
+        actions.add(new ManagedTables.Prepared(action, value, 0));
+    }
+
+    private Object decode(Encoded whole) {
+        try {
+            return state.blueprint()
+                    .codec()
+                    .decodeState(new EncodedState(whole.serializer(), whole.manifest(), Blocks.of(whole.bytes())));
+        } catch (Codec.CodecException unreadable) {
+            throw FoldFailed.unreadableResult(group(), next.index(), unreadable);
+        }
+    }
+
+    private String group() {
+        return state.blueprint().group();
+    }
+}

@@ -1,0 +1,209 @@
+package io.murmuration.core.apply.result;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.rows.RowFormat;
+import io.murmuration.core.apply.rows.RowOutput;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.internal.LoggedWrapper;
+import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.spi.StateWrapper;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the changes of one speculative state as {@link Operations}. Equal entities from older entries can have other
+ * bytes on other members, so a delta refers only to a value that this writer has logged. It must therefore be dropped
+ * when the log departs from its results. Not thread-safe; on the hot path.
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public final class ResultWriter {
+
+    /** A smaller value is always logged whole. */
+    private static final int DELTA_BYTES_MIN = 4 << 10;
+
+    /** How many large cells it remembers. One that it has forgotten is logged whole once more. */
+    private static final int CELLS_MAX = 1_024;
+
+    private final AppliedState<?> state;
+    private final Codec codec;
+
+    /** The checksum of each large value by that of its key, least recently written first. */
+    private final Map<Long, Long> logged = new LinkedHashMap<>();
+
+    /**
+     * A result.
+     *
+     * @param change what a replica reads from the bytes
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Written(byte[] bytes, Change change) {}
+
+    public ResultWriter(AppliedState<?> state) {
+        this.state = state;
+        this.codec = state.blueprint().codec();
+    }
+
+    /**
+     * Encodes a change before it is applied. Its result must then be logged.
+     *
+     * @throws FoldFailed if the result is too large, or the state's wrappers cannot be encoded
+     */
+    public Written write(PreparedEntry next, Change change) {
+        List<RowTable.Edit> edits = finalEdits(change.edits());
+        RowOutput out = RowFormat.write(new RowOutput(), change.reply());
+        try {
+            writeWrappers(out, change);
+        } catch (Codec.CodecException refused) {
+            throw refusal(next, change, "The state cannot be stored. " + refused.getMessage());
+        }
+        writeOrigin(out, next, change);
+        for (int at = 0; at < edits.size(); at++) {
+            writeCell(out, edits.get(at));
+        }
+        if (next.keyed() != null || !change.actions().isEmpty()) {
+            writeOwner(out, change.edits());
+        }
+        for (int at = 0; at < change.actions().size() && out.size() < Payload.Evaluated.RESULT_BYTES_MAX; at++) {
+            writeAction(out, change.actions().get(at));
+        }
+        if (out.size() >= Payload.Evaluated.RESULT_BYTES_MAX) {
+            logged.clear();
+            throw refusal(
+                    next,
+                    change,
+                    String.format(
+                            Locale.ROOT,
+                            "Its entity, rows, timers, effects and events exceed %,d bytes."
+                                    + " Split the work into several steps.",
+                            Payload.Evaluated.RESULT_BYTES_MAX));
+        }
+        byte[] bytes = out.number(Operations.END).finish();
+        return new Written(bytes, new ResultReader(bytes, next, state, edits).read());
+    }
+
+    private FoldFailed refusal(PreparedEntry next, Change change, String why) {
+        return FoldFailed.threw(
+                state.blueprint().group(), next.index(), change.fold().command(), Refusals.of(why));
+    }
+
+    /** One edit for each cell that has changed. */
+    private static List<RowTable.Edit> finalEdits(List<RowTable.Edit> all) {
+        if (all.size() == 1) {
+            return all.get(0).value() == null ? List.of() : all;
+        }
+        Map<ByteBuffer, RowTable.Edit> cells = new LinkedHashMap<>();
+        for (RowTable.Edit edit : all) {
+            if (edit.value() != null) {
+                cells.merge(
+                        ByteBuffer.wrap(edit.key()),
+                        edit,
+                        (first, last) -> new RowTable.Edit(first.key(), first.lengthBefore(), last.value()));
+            }
+        }
+        return List.copyOf(cells.values());
+    }
+
+    private void writeOrigin(RowOutput out, PreparedEntry next, Change change) {
+        if (next.timer() != null) {
+            out.number(Operations.TIMER).text(next.timer().key());
+        }
+        if (next.keyed() != null) {
+            out.number(Operations.CONTENTS).number(codec.contents(next.keyed().command()));
+        }
+        if (!change.command().equals(next.command())) {
+            out.number(Operations.COMMAND).encoded(change.command());
+        }
+    }
+
+    private void writeCell(RowOutput out, RowTable.Edit edit) {
+        byte[] value = Objects.requireNonNull(edit.value());
+        Long known = value.length < DELTA_BYTES_MIN ? null : remember(edit.key(), value);
+        if (known != null) {
+            byte[] base = Objects.requireNonNull(state.table()).valueOf(edit.key());
+            byte[] delta = Delta.checksum(base) == known ? Delta.between(base, value) : value;
+            if (delta.length < value.length / 2) {
+                out.number(Operations.PATCH).bytes(edit.key()).number(known).bytes(delta);
+                return;
+            }
+        }
+        out.number(Operations.PUT).bytes(edit.key()).bytes(value);
+    }
+
+    /** Returns the checksum of the previous large value that was logged for the cell, or null. */
+    private @Nullable Long remember(byte[] key, byte[] value) {
+        long cell = Delta.checksum(key);
+        Long known = logged.remove(cell);
+        logged.put(cell, Delta.checksum(value));
+        if (logged.size() > CELLS_MAX) {
+            logged.remove(logged.keySet().iterator().next());
+        }
+        return known;
+    }
+
+    private static void writeOwner(RowOutput out, List<RowTable.Edit> edits) {
+        for (int at = edits.size() - 1; at >= 0; at--) {
+            if (Row.isEntity(edits.get(at).key())) {
+                out.number(Operations.OWNER).bytes(edits.get(at).key());
+                return;
+            }
+        }
+    }
+
+    private static void writeAction(RowOutput out, ManagedTables.Prepared prepared) {
+        Action action = prepared.action();
+        Encoded value = prepared.value();
+        if (value == null) {
+            out.number(Operations.CANCEL).text(action.key());
+        } else if (action instanceof Action.Schedule timer) {
+            out.number(Operations.SCHEDULE)
+                    .text(action.key())
+                    .number(timer.delay().plusNanos(999_999).toMillis())
+                    .encoded(value);
+        } else {
+            out.number(action instanceof Action.Publish ? Operations.PUBLISH : Operations.EMIT)
+                    .text(action.key())
+                    .encoded(value);
+        }
+    }
+
+    private void writeWrappers(RowOutput out, Change change) {
+        if (!(change.state() instanceof StateWrapper<?> after && state.state() instanceof StateWrapper<?> before)) {
+            return;
+        }
+        if (after instanceof LoggedWrapper own
+                && before instanceof LoggedWrapper earlier
+                && haveEqualWrappers(
+                        Objects.requireNonNull(before.content()), Objects.requireNonNull(after.content()))) {
+            byte[] operations = own.changeFrom(earlier, change.fold().command());
+            if (operations.length > 0) {
+                out.number(Operations.WRAPPER_CHANGE).bytes(operations);
+            }
+        } else if (!haveEqualWrappers(before, after)) {
+            EncodedState whole = codec.encodeState(EntityState.withoutTable(after), Payload.Evaluated.RESULT_BYTES_MAX);
+            out.number(Operations.WRAPPERS)
+                    .encoded(new Encoded(
+                            whole.serializer(), whole.manifest(), whole.bytes().joined()));
+        }
+    }
+
+    private static boolean haveEqualWrappers(Object one, Object other) {
+        return !(one instanceof StateWrapper<?>)
+                || EntityState.withoutTable(one).equals(EntityState.withoutTable(other));
+    }
+}

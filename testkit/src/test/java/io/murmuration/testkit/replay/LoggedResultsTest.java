@@ -1,0 +1,226 @@
+package io.murmuration.testkit.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.core.apply.Diverged;
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.Question;
+import io.murmuration.core.apply.Told;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.storage.NotedResults;
+import io.murmuration.testkit.replay.Application.Trait;
+import io.murmuration.testkit.replay.Programs.Do;
+import io.murmuration.testkit.replay.SnapshotStore.Storage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Replicas of other releases apply what a scripted leader has logged. */
+final class LoggedResultsTest {
+    private LeaderScript leader = lead(Trait.ENTITIES, Trait.FEED, Trait.STRICT);
+
+    private static LeaderScript lead(Trait... traits) {
+        return new LeaderScript(new Application(Set.of(traits)), FeatureLevel.LATEST, false);
+    }
+
+    /** Returns the hash that {@code verify} compares. */
+    private String follow(Application release, Storage storage) {
+        List<String> lines = new ArrayList<>();
+        DrivenReplica follower =
+                new DrivenReplica(release, storage, lines).start(firstSnapshot(release), NotedResults.NONE, null);
+        leader.log.afterFirstSnapshot().forEach(entry -> follower.commit(entry, false));
+        return hash(follower, lines);
+    }
+
+    /** A replica has its table on disk only if it starts from a snapshot. */
+    private Blocks firstSnapshot(Application release) {
+        DrivenReplica first =
+                new DrivenReplica(release, Storage.HEAP, new ArrayList<>()).start(null, NotedResults.NONE, null);
+        first.commit(leader.log.entries.get(0), false);
+        return first.snapshot();
+    }
+
+    private String follow() {
+        return follow(leader.application, Storage.HEAP);
+    }
+
+    private static String hash(DrivenReplica replica, List<String> lines) {
+        replica.printSnapshot();
+        String hash = lines.get(lines.size() - 1).replaceFirst(".* verify ", "");
+        assertThat(hash).matches("[0-9a-f]{32}");
+        return hash;
+    }
+
+    private String leadersHash() {
+        return hash(leader.replica, leader.transcript);
+    }
+
+    private Payload.Evaluated last() {
+        return (Payload.Evaluated)
+                leader.log.entries.get(leader.log.entries.size() - 1).payload();
+    }
+
+    private void replaceLast(Payload payload) {
+        Entry entry = leader.log.entries.remove(leader.log.entries.size() - 1);
+        leader.log.entries.add(new Entry(entry.id(), entry.timeMillis(), payload));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFollowerReachesTheLeadersStateWithoutAFold(Storage storage) {
+        leader = lead(Trait.TABLES, Trait.FEED, Trait.SHARD);
+        leader.runOnce("add 5, put r 1, put r 2, publish e, timer t 10, emit q, send b, request c > add 1", "key");
+        leader.pass(20);
+        leader.activate(FeatureLevel.LATEST, 2);
+        leader.run("a", "note *9000", "add 1", "fill text 300", "delete");
+        int folds = leader.application.folds;
+
+        assertThat(follow(leader.application, storage)).isEqualTo(leadersHash());
+        assertThat(leader.application.folds).isEqualTo(folds);
+    }
+
+    @Test
+    void aFollowerThatDeclaresNoFeedStoresTheEvents() {
+        leader.run("a", "add 1, publish e 3");
+
+        assertThat(follow(new Application(Set.of(Trait.ENTITIES)), Storage.HEAP))
+                .isEqualTo(leadersHash());
+    }
+
+    @Test
+    void anObservedFollowerDiscardsWhatItsFoldReturnsOrThrows() {
+        leader.application.removed = "throw";
+        leader.run("a", "add 1", "add 2, throw");
+        Application observed = new Application(Set.of(Trait.ENTITIES, Trait.FEED, Trait.OBSERVED));
+        observed.removed = "add 1";
+
+        assertThat(follow(observed, Storage.HEAP)).isEqualTo(leadersHash());
+        assertThat(observed.folds).isEqualTo(2);
+    }
+
+    @Test
+    void aSmallChangeToALargeEntityLogsLittleOnceThisLeaderHasLoggedItWhole() {
+        leader.run("a", "note *200000", "add 1000");
+        assertThat(last().result().length).isLessThan(150);
+
+        leader.elect();
+        leader.abandonDryRun("add 1");
+        leader.run("a", "add 1");
+
+        assertThat(last().result().length).isGreaterThan(200_000);
+        assertThat(follow()).isEqualTo(leadersHash());
+    }
+
+    @Test
+    void aDeltaFromAnotherValueAsksForASnapshot() {
+        leader.run("a", "note *9000", "add 1");
+        Payload.Evaluated delta = last();
+        leader.run("a", "add 1");
+        replaceLast(new Payload.Evaluated(last().original(), delta.result()));
+
+        assertThatThrownBy(this::follow)
+                .isInstanceOfSatisfying(
+                        FoldFailed.class,
+                        failure -> assertThat(failure.needsSnapshot(
+                                        leader.application.machine.options(), DrivenReplica.FOUNDED, "n1"))
+                                .isTrue());
+    }
+
+    @Test
+    void aCommandWithoutAResultIsNeverFolded() {
+        leader.run("a", "add 1");
+        replaceLast(last().original());
+
+        assertThatThrownBy(this::follow).isInstanceOf(Diverged.class);
+    }
+
+    @Test
+    void aResultForADuplicateStopsTheReplica() {
+        leader.run("a", "add 1");
+        Payload.Evaluated first = last();
+        leader.submit(first.original());
+        assertThat(follow()).isEqualTo(leadersHash());
+
+        replaceLast(first);
+
+        assertThatThrownBy(this::follow).isInstanceOf(Diverged.class);
+    }
+
+    @Test
+    void aResultForAnotherTimerStopsTheReplica() {
+        leader.run("a", "timer one 0 > add 1");
+        Payload.Evaluated first = last();
+        leader.run("a", "timer two 0 > add 1");
+        replaceLast(first);
+
+        assertThatThrownBy(this::follow).isInstanceOf(Diverged.class);
+    }
+
+    @Test
+    void anUnknownOperationStopsTheReplica() {
+        leader.run("a", "add 1");
+        last().result()[last().result().length - 1] = 99;
+
+        assertThatThrownBy(this::follow).hasMessageContaining("its operation 99 is unknown");
+    }
+
+    @Test
+    void aWatcherIsToldWhereToContinueAfterACommandThatThisReleaseCannotDecode() {
+        leader.run("a", "add 1");
+        Payload.Proposed asked = (Payload.Proposed) last().original();
+        Encoded retired = new Encoded(
+                asked.command().serializer(),
+                "com.example.Retired",
+                asked.command().bytes());
+        replaceLast(new Payload.Evaluated(
+                new Payload.Proposed(asked.session(), asked.sequence(), asked.lowest(), retired), last().result()));
+        long index = leader.log.entries.size();
+        DrivenReplica follower = new DrivenReplica(leader.application, Storage.HEAP, new ArrayList<>())
+                .start(null, NotedResults.NONE, null);
+        follower.tell(new MachineMessage.Committed(leader.log.entries, false));
+        List<Told> told = new ArrayList<>();
+
+        follower.tell(new MachineMessage.Watch(new Question.Changes((number, each) -> told.add(each), 0, index)));
+
+        assertThat(told).containsExactly(new Told.Forgotten(index, index + 1, true));
+    }
+
+    @Test
+    void aQueuedCommandDoesNotOvertakeAnUpgrade() {
+        leader.application.upgrade = new Do("a", "add 100");
+        leader.beforeDryRun = payload -> {
+            leader.beforeDryRun = any -> {};
+            leader.activateAheadOfQueue(1);
+        };
+
+        leader.run("a", "add 1");
+
+        assertThat(Lines.of(leader.lastReply)).endsWith("was 100");
+        assertThat(leader.valueOf("a")).isEqualTo(101);
+    }
+
+    @Test
+    void aFailedUpgradeIsTriedAgainAndAppliedOnce() {
+        leader.application.upgrade = new Do("a", "add 100, throw");
+        leader.activate(FeatureLevel.LATEST, 1);
+        leader.run("a", "add 1");
+        assertThat(Lines.of(leader.lastReply)).contains("machine version 1 has failed", "on purpose");
+
+        leader.application.removed = "throw";
+        leader.pass(5_000);
+        leader.run("a", "add 1");
+        leader.elect();
+
+        assertThat(leader.valueOf("a")).isEqualTo(101);
+        assertThat(follow()).isEqualTo(leadersHash());
+    }
+}
