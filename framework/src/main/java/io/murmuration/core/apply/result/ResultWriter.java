@@ -186,20 +186,31 @@ public final class ResultWriter {
         if (!(change.state() instanceof StateWrapper<?> after && state.state() instanceof StateWrapper<?> before)) {
             return;
         }
-        if (after instanceof LoggedWrapper own
-                && before instanceof LoggedWrapper earlier
-                && haveEqualWrappers(
-                        Objects.requireNonNull(before.content()), Objects.requireNonNull(after.content()))) {
+        if (after instanceof LoggedWrapper own && before instanceof LoggedWrapper earlier) {
+            Object content = Objects.requireNonNull(after.content());
+            if (!haveEqualWrappers(Objects.requireNonNull(before.content()), content)) {
+                // Its own part changes in one way only, whatever it wraps.
+                writeWhole(out, withContent(before, content));
+            }
             byte[] operations = own.changeFrom(earlier, change.fold().command());
             if (operations.length > 0) {
                 out.number(Operations.WRAPPER_CHANGE).bytes(operations);
             }
         } else if (!haveEqualWrappers(before, after)) {
-            EncodedState whole = codec.encodeState(EntityState.withoutTable(after), Payload.Evaluated.RESULT_BYTES_MAX);
-            out.number(Operations.WRAPPERS)
-                    .encoded(new Encoded(
-                            whole.serializer(), whole.manifest(), whole.bytes().joined()));
+            writeWhole(out, after);
         }
+    }
+
+    @SuppressWarnings("unchecked") // it is the content of the same wrapper after a fold
+    private static <S> Object withContent(StateWrapper<S> wrapper, Object content) {
+        return wrapper.withContent((S) content);
+    }
+
+    private void writeWhole(RowOutput out, Object wrappers) {
+        EncodedState whole = codec.encodeState(EntityState.withoutTable(wrappers), Payload.Evaluated.RESULT_BYTES_MAX);
+        out.number(Operations.WRAPPERS)
+                .encoded(new Encoded(
+                        whole.serializer(), whole.manifest(), whole.bytes().joined()));
     }
 
     private static boolean haveEqualWrappers(Object one, Object other) {
