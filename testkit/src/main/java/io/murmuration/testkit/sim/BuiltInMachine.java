@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.feed.Tallies;
 import io.murmuration.testkit.sim.profile.SimRandom;
+import io.murmuration.testkit.sim.scenario.Dice;
 import io.murmuration.testkit.sim.scenario.Jobs;
 import io.murmuration.testkit.sim.scenario.Registers;
 import io.murmuration.testkit.sim.scenario.Shelves;
@@ -15,7 +16,7 @@ import java.util.function.UnaryOperator;
 enum BuiltInMachine {
     REGISTERS,
     JOBS,
-    /** One of those two, chosen by the seed. */
+    /** One of those two or {@link #DICE}, chosen by the seed. */
     MIXED,
     /** A sharded bank. */
     SHARDS,
@@ -30,14 +31,51 @@ enum BuiltInMachine {
     /** A plain state or entities with a feed, and its projections. */
     FEED,
     /** The same as a sharded service. */
-    SHARDED_FEED;
+    SHARDED_FEED,
+    /** Entities whose folds return random results, and change at every restart. */
+    DICE,
+    /** The same as a sharded service. */
+    SHARDED_DICE,
+    /** Any other, chosen by the seed. Every third seed is sharded. */
+    ALL;
+
+    /** Half of the seeds of {@link #ALL} run the dice. */
+    BuiltInMachine ofSeed(long seed) {
+        SimRandom random = SimRandom.named(seed, "machine");
+        double drawn = random.nextDouble();
+        if (this == MIXED) {
+            return drawn < 0.4 ? REGISTERS : drawn < 0.95 ? JOBS : DICE;
+        }
+        if (this != ALL) {
+            return this;
+        }
+        if (seed % 3 == 0) {
+            return drawn < 0.5
+                    ? SHARDED_DICE
+                    : random.pick(List.of(SHARDS, SHARDS, SHARDED_ENTITIES, SHARDED_TABLES, SHARDED_FEED));
+        }
+        return drawn < 0.5 ? DICE : random.pick(List.of(REGISTERS, JOBS, JOBS, ENTITIES, TABLES, FEED));
+    }
 
     boolean isSharded() {
-        return this == SHARDS || this == SHARDED_ENTITIES || this == SHARDED_TABLES || this == SHARDED_FEED;
+        return this == SHARDS
+                || this == SHARDED_ENTITIES
+                || this == SHARDED_TABLES
+                || this == SHARDED_FEED
+                || this == SHARDED_DICE;
     }
 
     /** Runs one seed. {@code settings} configures everything but the state machine. */
     Report run(long seed, UnaryOperator<SimulatedCluster<?>> settings) {
+        if (this == MIXED || this == ALL) {
+            return ofSeed(seed).run(seed, settings);
+        }
+        if (this == DICE || this == SHARDED_DICE) {
+            Dice dice = new Dice(seed, isSharded());
+            var cluster =
+                    isSharded() ? SimulatedCluster.of(dice.service()).keyed(Wallets::key) : mixing(dice.releases());
+            return settings.apply(cluster.withoutEncoding().seed(seed)).runQuietly(dice);
+        }
         if (this == ENTITIES || this == SHARDED_ENTITIES) {
             Wallets wallets = new Wallets(seed, isSharded());
             return settings.apply(clusterOf(wallets)
@@ -64,23 +102,26 @@ enum BuiltInMachine {
                             .seed(seed))
                     .runQuietly(bank);
         }
-        if (this == REGISTERS
-                || (this == MIXED && SimRandom.named(seed, "machine").chance(0.4))) {
+        if (this == REGISTERS) {
             return settings.apply(SimulatedCluster.of(Registers.machine())
                             .withoutEncoding()
                             .seed(seed))
                     .runQuietly(Registers::next);
         }
         Jobs jobs = new Jobs(seed);
-        List<StateMachine<Long>> releases = jobs.releases();
-        SimulatedCluster<Long> cluster = SimulatedCluster.of(releases.get(0)).keyed(Jobs::key);
-        for (StateMachine<Long> release : releases.subList(1, releases.size())) {
-            cluster = cluster.upgradingTo(release);
-        }
+        SimulatedCluster<Long> cluster = mixing(jobs.releases());
         if (jobs.emits()) {
             cluster = cluster.handling(Jobs.Mail.class, jobs.handler());
         }
         return settings.apply(cluster.withoutEncoding().seed(seed)).runQuietly(jobs::nextOfSeed);
+    }
+
+    private static <S> SimulatedCluster<S> mixing(List<StateMachine<S>> releases) {
+        SimulatedCluster<S> cluster = SimulatedCluster.of(releases.get(0)).keyed(Jobs::key);
+        for (StateMachine<S> release : releases.subList(1, releases.size())) {
+            cluster = cluster.upgradingTo(release);
+        }
+        return cluster;
     }
 
     private SimulatedCluster<?> clusterOf(Wallets wallets) {
@@ -92,13 +133,9 @@ enum BuiltInMachine {
     }
 
     private SimulatedCluster<?> clusterOf(Shelves shelves) {
-        var releases = shelves.releases();
-        var cluster = isSharded()
-                ? SimulatedCluster.of(shelves.service()).keyed(Wallets::key)
-                : SimulatedCluster.of(releases.get(0)).keyed(Jobs::key);
-        for (int at = 1; at < releases.size() && !isSharded(); at++) {
-            cluster = cluster.upgradingTo(releases.get(at));
-        }
+
+        var cluster =
+                isSharded() ? SimulatedCluster.of(shelves.service()).keyed(Wallets::key) : mixing(shelves.releases());
         return cluster.always("the rows are those of the model", Shelves::rowsMatch)
                 .always("each request gets its own answer once", Shelves::answersMatch)
                 .always("only a changed function invalidates an index", shelves::invalidatesOnlyChanges)

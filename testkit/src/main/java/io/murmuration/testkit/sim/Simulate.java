@@ -53,8 +53,9 @@ final class Simulate implements Callable<Integer> {
             paramLabel = "NAME",
             description = "REGISTERS, JOBS with timers, effects and keys, SHARDS, a whole sharded service, ENTITIES"
                     + " in the heap and on disk, SHARDED_ENTITIES, TABLES with rows, indices and requests,"
-                    + " SHARDED_TABLES, FEED with projections, or SHARDED_FEED"
-                    + " (default: MIXED, one of the first two for each seed).")
+                    + " SHARDED_TABLES, FEED with projections, SHARDED_FEED, DICE with random folds, SHARDED_DICE,"
+                    + " or ALL, of which every third seed is sharded"
+                    + " (default: MIXED, one of the first two or DICE for each seed).")
     private BuiltInMachine machine = BuiltInMachine.MIXED;
 
     @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: ${DEFAULT-VALUE}).")
@@ -123,6 +124,9 @@ final class Simulate implements Callable<Integer> {
                 machine.isSharded()
                         ? SimulatedCluster.of(new Accounts(1).service())
                         : SimulatedCluster.of(Registers.machine()));
+        if (machine == BuiltInMachine.ALL && groups != null) {
+            throw new ParameterException(spec.commandLine(), "--groups does not apply to the sharded seeds of ALL.");
+        }
         if (threads < 1) {
             throw new ParameterException(spec.commandLine(), "--threads takes at least 1, not " + threads + ".");
         }
@@ -146,10 +150,10 @@ final class Simulate implements Callable<Integer> {
 
     private SimulatedCluster<?> configured(SimulatedCluster<?> plain) {
         try {
-            SimulatedCluster<?> cluster = plain.nodes(nodes)
+            SimulatedCluster<?> cluster = (seconds == null ? plain : plain.lasting(Duration.ofSeconds(seconds)))
+                    .nodes(nodes)
                     .callers(callers)
                     .waiters(waiters)
-                    .lasting(Duration.ofSeconds(seconds != null ? seconds : machine.isSharded() ? 30 : 10))
                     .syncDelay(Duration.ofMillis(syncDelayMillis))
                     .faults((quiet ? List.<Fault>of() : List.copyOf(faults)).toArray(Fault[]::new));
             return groups == null ? cluster : cluster.groups(groups);

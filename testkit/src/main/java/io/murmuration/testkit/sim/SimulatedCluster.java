@@ -369,7 +369,8 @@ public final class SimulatedCluster<S> {
      * Adds a later release of the state machine. In runs with {@link Fault#UPGRADE}, each process starts with any of
      * the releases, and with the last one once the faults end. Other runs use only the first.
      *
-     * @param release folds like the earlier releases at their machine versions, except where those throw
+     * @param release folds like the earlier releases at their machine versions, except where those throw. The folds of
+     *     entities may differ, because their results are logged
      * @return a copy with the additional release
      * @since 0.2.0
      */

@@ -94,7 +94,10 @@ final class ManagedMutants {
     static List<Mutant> keysAndRejections() {
         return List.of(
                 Mutant.of("a key is not recorded", "idempotency keys", "a retry is applied again")
-                        .patch("core/apply/EntryApplier.java", "keys.retain(next, keyed, reply);", "")
+                        .patch(
+                                "core/apply/EntryApplier.java",
+                                "keys.retain(next, keyed, reply, state.logsResults() ? change : null);",
+                                "")
                         .withJobs("CRASH")
                         .caughtBy("KEY_ONCE", "MANAGED_STATE"),
                 Mutant.of("a snapshot omits keys", "idempotency keys", "a retry is applied again after a restart")

@@ -21,9 +21,9 @@ final class SchemaMutants {
                         .withFaults(TABLES + "UPGRADE")
                         .caughtBy("TRUE_READ", "INDEX_MATCHES")
                         .from(27),
-                Mutant.of("missed write leaves no mark", SOURCE, "an unchanged index waits for an operator")
-                        .patch("core/apply/schema/ReplicaSchema.java", "!unmaintained.isEmpty()", "false")
-                        .caughtByUnitTest(SCENARIOS + "aSnapshotRemembersThatAnIndexHasMissedAWrite"),
+                Mutant.of("missed build leaves no mark", SOURCE, "an unchanged index waits for an operator")
+                        .patch("machine/internal/SchemaChange.java", "writer.mark(target, Stale.OUTDATED);", "")
+                        .caughtByUnitTest(SCENARIOS + "aSnapshotRemembersThatAnIndexHasMissedItsBuild"),
                 Mutant.of("discarded entries stay", SOURCE, "a former index takes space, or spoils the next build")
                         .patch("machine/internal/SchemaChange.java", "remain ? Stale.OUTDATED.name() : null", "null")
                         .withFaults(TABLES + "UPGRADE")
@@ -54,7 +54,7 @@ final class SchemaMutants {
                         .caughtByUnitTest(SCENARIOS + "anOldLeaderParksTheTimersOfAKindThatItsFollowersDrop"),
                 Mutant.of("build ignores a member without the index", SOURCE, "it is built and discarded endlessly")
                         .patch("core/apply/leader/SchemaPlanner.java", "reports.anyLacks(id, now)", "false")
-                        .caughtByUnitTest(SCENARIOS + "anIndexIsDiscardedWhileAMemberLacksItAndThenBuiltAgain"),
+                        .caughtByUnitTest(SCENARIOS + "anIndexIsNotBuiltWhileAMemberLacksIt"),
                 Mutant.of("silence confirms a drop", SOURCE, "a member returns to find its table deleted")
                         .patch(
                                 "core/apply/leader/SchemaReports.java",

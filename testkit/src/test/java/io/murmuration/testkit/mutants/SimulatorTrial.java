@@ -6,6 +6,7 @@ import io.murmuration.testkit.sim.SimulatedCluster;
 import io.murmuration.testkit.sim.Violation;
 import io.murmuration.testkit.sim.Workload;
 import io.murmuration.testkit.sim.feed.Tallies;
+import io.murmuration.testkit.sim.scenario.Dice;
 import io.murmuration.testkit.sim.scenario.Jobs;
 import io.murmuration.testkit.sim.scenario.Shelves;
 import io.murmuration.testkit.sim.scenario.Wallets;
@@ -39,6 +40,9 @@ public final class SimulatorTrial implements Trial {
     /** The same for {@link Tallies}. */
     static final String FEED = "feed:";
 
+    /** The same for {@link Dice}. */
+    static final String DICE = "dice:";
+
     private static final Duration TIMEOUT = Duration.ofMillis(100);
     private static final Duration LASTING = Duration.ofSeconds(4);
 
@@ -49,6 +53,7 @@ public final class SimulatorTrial implements Trial {
     private final boolean entities;
     private final boolean tables;
     private final boolean feed;
+    private final boolean dice;
     private final int waiters;
 
     /**
@@ -69,13 +74,16 @@ public final class SimulatorTrial implements Trial {
         this.entities = faults.contains(ENTITIES);
         this.tables = faults.contains(TABLES);
         this.feed = faults.contains(FEED);
+        this.dice = faults.contains(DICE);
         this.waiters = faults.startsWith(WAITERS) ? 8 : 0;
     }
 
     @Override
     public @Nullable Finding run(long seed) {
         try {
-            if (feed) {
+            if (dice) {
+                runDice(seed);
+            } else if (feed) {
                 runFeed(seed);
             } else if (tables) {
                 runTables(seed);
@@ -107,6 +115,19 @@ public final class SimulatorTrial implements Trial {
                 .lasting(LASTING)
                 .electionTimeout(TIMEOUT)
                 .run(workload);
+    }
+
+    private void runDice(long seed) {
+        Dice machine = new Dice(seed, shards);
+        if (shards) {
+            SimulatedCluster.of(machine.service())
+                    .withoutEncoding()
+                    .seed(seed)
+                    .faults(faults)
+                    .run(machine);
+        } else {
+            runGroup(mixing(machine.releases()), seed, machine);
+        }
     }
 
     private void runFeed(long seed) {

@@ -190,6 +190,20 @@ final class SeedSearchTest {
 
     @Test
     @Tag("extended")
+    void holdsWithRandomFolds() throws InterruptedException {
+        searchMachine("DICE", 1, 4, 0);
+        searchMachine("SHARDED_DICE", 1, 1, 0);
+    }
+
+    @Test
+    @Tag("slow")
+    void holdsInMoreSeedsWithRandomFolds() throws InterruptedException {
+        searchMachine("DICE", 5, SEEDS / 10, 0);
+        searchMachine("SHARDED_DICE", 2, SEEDS / 50, 2);
+    }
+
+    @Test
+    @Tag("extended")
     void holdsWithAFeed() throws InterruptedException {
         searchMachine("FEED", 1, 6, 0);
     }
@@ -298,7 +312,7 @@ final class SeedSearchTest {
 
         assertThat(runner.violations()).isEmpty();
         System.out.println(List.of(options) + " " + sum);
-        // Three seeds in five run the jobs. Most of those emit effects, and most repeat a key.
+        // Three seeds in five run the jobs or the dice. Most of those emit effects, and most repeat a key.
         assertShare(runs, 0.6, "fired a timer", run -> run.timersFired() > 0);
         assertShare(runs, 0.5, "completed an effect", run -> run.effectsCompleted() > 0);
         assertShare(runs, 0.45, "repeated a key", run -> run.keysDeduplicated() + run.keysRefused() > 0);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
@@ -18,7 +19,11 @@ import io.murmuration.testkit.Stock.Count;
 import io.murmuration.testkit.Stock.Move;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,6 +84,63 @@ final class SimulatedEntitiesTest {
         assertViolates(FaultyEntities.changedByEncoding(), "ENCODING");
         assertViolates(FaultyEntities.dependingOnHashOrder(), "SAME_STATE");
         assertViolates(FaultyEntities.modifyingInPlace(), "STATE_IS_A_VALUE");
+    }
+
+    @Test
+    void aFoldThatIsNotDeterministicFailsTheRunAlthoughItsResultsAreLogged() {
+        AtomicInteger clock = new AtomicInteger();
+        assertViolates(adding(clock::incrementAndGet).build(), "SAME_STATE");
+        Set<Long> seen = new HashSet<>();
+        assertViolates(
+                Entities.startingFrom(0, Put.class, Put::key)
+                        .on(Put.class, (sum, put, meta) -> Applied.of(seen.add(meta.index()) ? sum + 1 : broken(), ""))
+                        .build(),
+                "SAME_STATE");
+    }
+
+    @Test
+    void aFoldOrAnUpgradeThatThrowsFailsTheRunAlthoughTheGroupWouldSurvive() {
+        assertViolates(adding(SimulatedEntitiesTest::broken).build(), "CORE");
+        assertViolates(
+                adding(SimulatedEntitiesTest::broken)
+                        .rejectingOnException()
+                        .version(1, (from, to) -> new Put("a", ""))
+                        .build(),
+                "CORE");
+        assertThatThrownBy(() -> SimulatedCluster.of(ShardedGroup.of(
+                                "sums", adding(SimulatedEntitiesTest::broken).build(), ShardSettings.ofShards(2)))
+                        .nodes(3)
+                        .faults()
+                        .run((random, caller) -> new Put("a", "")))
+                .isInstanceOf(Violation.class)
+                .hasMessageContainingAll("CORE", "a planted bug");
+    }
+
+    @Test
+    void aReleaseMayChangeAFoldWithoutAMachineVersion() {
+        Set<Object> replies = new HashSet<>();
+        var cluster = SimulatedCluster.of(adding(() -> 1).build())
+                .upgradingTo(adding(() -> 2).build())
+                .nodes(3)
+                .groups(1)
+                .faults(Fault.UPGRADE)
+                .lasting(Duration.ofSeconds(3))
+                .calls(call -> replies.add(call.answer()));
+        for (long seed = 1; seed <= 20 && !replies.containsAll(Set.of("+1", "+2")); seed++) {
+            replies.clear();
+            cluster.seed(seed).run((random, caller) -> new Put("a", ""));
+        }
+
+        assertThat(replies).contains("+1", "+2");
+    }
+
+    private static EntityBuilder<Integer> adding(IntSupplier amount) {
+        return Entities.startingFrom(0, Put.class, Put::key)
+                .on(Put.class, (sum, put, meta) -> Applied.of(sum + amount.getAsInt(), "+" + amount.getAsInt()));
+    }
+
+    private static int broken() {
+        throw new IllegalStateException("a planted bug");
     }
 
     private static void assertViolates(StateMachine<?> machine, String invariant) {

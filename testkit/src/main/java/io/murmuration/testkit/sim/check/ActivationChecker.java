@@ -105,6 +105,7 @@ final class ActivationChecker {
                 require(
                         committedLevel
                                 >= (entry.payload() instanceof Payload.SchemaChanged
+                                                || entry.payload() instanceof Payload.Evaluated
                                         ? FeatureLevel.KEPT_WORK
                                         : FeatureLevel.MANAGED_STATE),
                         EventFormatter.of(entry) + " needs a feature level that is not active.");

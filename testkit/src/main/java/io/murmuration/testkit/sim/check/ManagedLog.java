@@ -66,6 +66,7 @@ final class ManagedLog {
     private final UUID id;
     private final ManagedTally tally;
     private final InterventionModel interventions = new InterventionModel();
+    private final UpgradeModel upgrade;
     private final long first;
     private final boolean scarceMemory;
     private final List<Entry> entries = new ArrayList<>();
@@ -91,7 +92,7 @@ final class ManagedLog {
     /** How many more entries may fail to resume a timer. Each that is neither a tick nor such a failure allows two. */
     private long failedResumesAllowed;
 
-    /** A fold that a replica has run. */
+    /** A fold that a replica has run, or whose result a leader has logged. */
     record Fold(Command<?> command, Meta meta, Applied<?, ?> result) {}
 
     /** Where a group's log begins. */
@@ -104,6 +105,7 @@ final class ManagedLog {
         this.scarceMemory = scarceMemory;
         this.group = group;
         this.id = id;
+        this.upgrade = new UpgradeModel(group);
         this.tally = tally;
         this.first = start.index();
         this.state = start.state();
@@ -209,7 +211,7 @@ final class ManagedLog {
         time = time.at(entry.timeMillis());
         model.expireKeys(time.elapsedMillis());
         state = schema.advanced(state, entry.index() - 1, entry.index());
-        Payload payload = entry.payload();
+        Payload payload = entry.payload().unevaluated();
         Reply.Aborted aborted = null;
         if (payload instanceof Payload.Aborted decision) {
             payload = decision.original();
@@ -240,7 +242,7 @@ final class ManagedLog {
         } else if (payload instanceof Payload.EffectCompleted completion) {
             complete(entry, completion, aborted, fold);
         } else if (payload instanceof Payload.SchemaChanged changed) {
-            change(SchemaChange.parse(changed.change()));
+            change(entry, SchemaChange.parse(changed.change()), fold);
         } else if (payload instanceof Payload.RetentionSet set) {
             leaderEntries++;
             model.retention = set.retention();
@@ -261,19 +263,30 @@ final class ManagedLog {
         // A shorter retention time applies from the next entry on.
         model.expireKeys(0);
         if (fold != null) {
+            upgrade.requireDone(entry, fold.command());
             perform(fold);
         }
-        if (featureLevel >= FeatureLevel.CHECKED_REPLAY && activates) {
+        if (featureLevel >= FeatureLevel.CHECKED_REPLAY && activates && !keepsWork()) {
             beginIndexChanges();
         }
         RequestModel.requireNoneLost(state, model, entry.index());
         passed.add(new Passed(model.summary(), fold != null, keyReused));
     }
 
-    private void change(SchemaChange change) {
+    private void change(Entry entry, SchemaChange change, @Nullable Fold fold) {
         // A blocked build is tried again even in an idle group.
         leaderEntries += change.step() == SchemaChange.Step.BLOCK ? 0 : 1;
-        if (change.step() == SchemaChange.Step.DESCRIBE) {
+        if (change.isOfUpgrade()) {
+            Command<?> deferred = upgrade.attempted(
+                    entry,
+                    change,
+                    model.version,
+                    fold == null ? null : fold.command(),
+                    command -> throwsInAny(entry, command));
+            if (deferred != null) {
+                defer(deferred, model.version);
+            }
+        } else if (change.step() == SchemaChange.Step.DESCRIBE) {
             model.cancel(Maintenance.INDEX.timer().key());
         } else if (change.step() == SchemaChange.Step.ERASE && StoredRelations.isKind(change.target())) {
             model.timers().stream()
@@ -378,9 +391,12 @@ final class ManagedLog {
             noteFailure(entry, timer);
         } else if (awaits) {
             require(
-                    keepsWork()
-                            && group.hasRows()
-                            && (scarceMemory || relationsDiffer() || throwsInAny(entry, (Command<?>) timer.command())),
+                    upgrade.hasFailed()
+                            || (keepsWork()
+                                    && group.hasRows()
+                                    && (scarceMemory
+                                            || relationsDiffer()
+                                            || throwsInAny(entry, (Command<?>) timer.command()))),
                     Invariant.TIMER_ONCE,
                     () -> entry.id() + " parks " + timer + " as " + waitsFor + " without a cause.");
         } else {
@@ -504,7 +520,10 @@ final class ManagedLog {
         boolean rises = members.machineVersion() > model.version;
         boolean migrates = rises
                 && group.releases().stream().anyMatch(each -> each.options().upgrade() != null);
-        if (migrates && fold == null && group.hasRows()) {
+        if (rises && keepsWork() && group.hasEntities()) {
+            upgrade.activated(model.version);
+            migrates = false;
+        } else if (migrates && fold == null && group.hasRows()) {
             migrates = !defersMigration(entry, members.machineVersion());
         }
         require(
@@ -540,9 +559,13 @@ final class ManagedLog {
                 || !throwsIn(release, RuledCells.of(state, FoldRules.LATEST.withoutRows()), command, meta)) {
             return false;
         }
-        model.schedule(new Timer("//version/" + version, time.elapsedMillis(), command));
-        mayTick = true;
+        defer(command, version);
         return true;
+    }
+
+    private void defer(Command<?> migration, int version) {
+        model.schedule(new Timer("//version/" + version, time.elapsedMillis(), migration));
+        mayTick = true;
     }
 
     private void perform(Fold fold) {
@@ -600,7 +623,9 @@ final class ManagedLog {
                     relationsDiffer(),
                     Invariant.BACKLOG_BOUND,
                     () -> entry.id() + " was refused, although all releases have the same tables and kinds.");
-        } else if (aborted != null && !(scarceMemory && aborted.why().startsWith(GrowthCheck.REFUSAL))) {
+        } else if (aborted != null
+                && !upgrade.hasFailed()
+                && !(scarceMemory && aborted.why().startsWith(GrowthCheck.REFUSAL))) {
             require(
                     model.backlog() > 0 || model.timers().stream().anyMatch(timer -> timer.waitsFor() != null),
                     Invariant.BACKLOG_BOUND,

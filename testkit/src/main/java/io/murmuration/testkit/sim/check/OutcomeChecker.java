@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the results that clients receive against what the folds did. The first node to fold an index defines the
- * expected result, and all others must match it. The committed entry tells which call a fold belongs to, if any. Not
- * thread-safe.
+ * expected result, and all others must match it. A logged result is defined by the leader's fold. The committed entry
+ * tells which call a fold belongs to, if any. Not thread-safe.
  */
 final class OutcomeChecker {
     private static final int FULL_CHECK_INDICES = 1_000;
@@ -85,7 +85,7 @@ final class OutcomeChecker {
     void committed(List<Entry> entries) {
         for (Entry entry : entries) {
             if (entry.index() == log.size() + 1) {
-                log.add(entry.payload());
+                log.add(entry.payload().unevaluated());
                 schema.committed(entry);
             }
         }
@@ -128,6 +128,10 @@ final class OutcomeChecker {
         }
         Folded first = folded.get(index);
         if (first == null) {
+            if (group.hasEntities() && checksState(index) && !States.areSame(stateAt(index - 1), before, group)) {
+                throw Invariant.SAME_STATE.violatedBy(command + " was folded into " + before + " at index " + index
+                        + ", but the state before it is " + stateAt(index - 1) + "." + hint());
+            }
             folded.set(index, new Folded(command, meta, result));
             requireMonotonicTime(meta);
             if (call != null) {

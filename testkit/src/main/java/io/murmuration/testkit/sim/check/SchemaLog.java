@@ -1,9 +1,11 @@
 package io.murmuration.testkit.sim.check;
 
 import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.Cells;
+import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.testkit.sim.model.SimGroup;
@@ -34,9 +36,14 @@ final class SchemaLog {
             return;
         }
         int active = version;
-        Payload payload = entry.payload() instanceof Payload.Aborted aborted ? aborted.original() : entry.payload();
+        Payload payload = entry.payload() instanceof Payload.Aborted aborted
+                ? aborted.original()
+                : entry.payload().unevaluated();
         if (payload instanceof Payload.MembersSet set) {
             version = Math.max(version, set.members().machineVersion());
+            if (version > active && set.members().featureLevel() >= FeatureLevel.KEPT_WORK) {
+                changes.put(entry.index(), cells -> PendingUpgrade.begun(cells, active, 1));
+            }
         } else if (payload instanceof Payload.SchemaChanged changed) {
             changes.put(entry.index(), cells -> applied(SchemaChange.parse(changed.change()), cells, active));
         } else if (payload instanceof Payload.Proposed proposed && interventions.admits(proposed)) {

@@ -8,12 +8,14 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Rpc;
 import io.murmuration.core.model.SnapshotRpc;
+import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.check.CatchUpChecker;
 import io.murmuration.testkit.sim.check.RaftChecker;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.Environment;
 import io.murmuration.testkit.sim.node.Event;
+import io.murmuration.testkit.sim.node.LeaderFolds;
 import io.murmuration.testkit.sim.node.SimHost;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
@@ -38,6 +40,7 @@ public abstract class EngineGroup implements Environment {
 
     protected final SimEngine engine;
     private final CatchUpChecker catchUp = new CatchUpChecker();
+    private final LeaderFolds leaderFolds = new LeaderFolds();
     private final FaultProfile profile;
     private final int place;
     private final SimGroup group;
@@ -224,6 +227,21 @@ public abstract class EngineGroup implements Environment {
         return bytes;
     }
 
+    @Override
+    public LeaderFolds leaderFolds() {
+        return leaderFolds;
+    }
+
+    @Override
+    public void checked(Runnable check) {
+        engine.checked(check);
+    }
+
+    @Override
+    public boolean upgrades() {
+        return profile.has(Fault.UPGRADE);
+    }
+
     public CatchUpChecker catchUp() {
         return catchUp;
     }
@@ -236,7 +254,7 @@ public abstract class EngineGroup implements Environment {
         if (steady != null
                 && log != null
                 && index > log.base().index()
-                && node.entry(index).payload() instanceof Payload.Proposed) {
+                && node.entry(index).payload().unevaluated() instanceof Payload.Proposed) {
             long end = now() + workLeft(node, ActorKind.MACHINE) + steady.foldNanos();
             engine.stalled().begin(node, ActorKind.MACHINE, now(), end);
         }

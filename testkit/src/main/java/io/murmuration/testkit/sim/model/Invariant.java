@@ -16,6 +16,7 @@ public enum Invariant {
     STATE_MACHINE_SAFETY("No two servers apply different entries at one index (figure 3, §5.4.3)."),
     STATE_IS_A_VALUE("A state is never modified after a fold has received or returned it."),
     SAME_STATE("Replicas that applied the same entries have the same state and gave the same replies (§2)."),
+    LOGGED_RESULT("After an entry with a result, every replica has the state that the leader's fold has returned."),
     SAME_HASH("A comparison of states reports the same hash for all members at one index."),
     PURGED("After a purge, no member's disk has data that was deleted or replaced before it."),
     ENTRIES_BY_LEADER("Only the leader of a term creates entries of that term (§5.2)."),
@@ -69,7 +70,8 @@ public enum Invariant {
     KEY_ONCE("While an idempotency key is retained, a retry gets the first reply and another command is refused."),
     REJECTION_STANDS("A command is rejected by an exception only if its fold throws, and no replica then folds it."),
     MANAGED_STATE("Every replica and snapshot has the timers, effects and keys that follow from its log."),
-    MACHINE_VERSION("A machine version is activated at one index, and only while all members support it."),
+    MACHINE_VERSION(
+            "A machine version is activated at one index while all members support it, and its command comes first."),
     ONE_HISTORY(
             "A shard has one history unless an operator has rewritten it, and only one serves once its nodes meet."),
     SENT_ONCE("A sent command is applied once and in the order of its key, unless a shard was rewritten alone."),

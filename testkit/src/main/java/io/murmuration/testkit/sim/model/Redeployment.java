@@ -3,6 +3,8 @@ package io.murmuration.testkit.sim.model;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
+import io.murmuration.machine.StateMachine;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -10,11 +12,21 @@ import java.util.function.BooleanSupplier;
  * changed its type.
  */
 public record Redeployment(SimCodec shared, int release) implements Codec {
-    /**
-     * The initial entity of a machine whose releases differ only in their indices and versions, and whose folds also
-     * work at feature level 6.
-     */
+    /** The initial entity of a machine whose folds work at feature level 6, where they are the same in all releases. */
     public interface SameFolds {}
+
+    /**
+     * The initial entity of a machine whose folds return random results, or throw, once those are logged. Each
+     * {@link #VARIANTS} successive releases have one version, and a node takes the next of them at every restart.
+     */
+    public interface RandomFolds extends SameFolds {
+        int VARIANTS = 3;
+    }
+
+    /** The workload of a service whose nodes take the next release at every restart. */
+    public interface OfService {
+        List<? extends StateMachine<?>> releases();
+    }
 
     /** A command whose type differs between releases. */
     public interface Changing {

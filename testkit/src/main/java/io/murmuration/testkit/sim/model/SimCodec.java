@@ -58,7 +58,7 @@ public final class SimCodec implements Codec {
     private final @Nullable Codec production;
     private final List<Class<?>> effects;
     private final boolean entities;
-    private @Nullable Violation refusedEntity;
+    private @Nullable Violation refusal;
     private @Nullable SimCall asking;
     private long layout;
     private int weight;
@@ -66,7 +66,7 @@ public final class SimCodec implements Codec {
     private boolean mutable;
     private ToIntFunction<Object> realSize;
 
-    /** A command of a built-in machine that states its size, so that its runs need no production codec. */
+    /** A command or entity of a built-in machine that states its size, so that its runs need no production codec. */
     public interface Sized {
         int bytes();
     }
@@ -202,19 +202,14 @@ public final class SimCodec implements Codec {
 
     @Override
     public Encoded encodeEntity(Object entity) {
-        try {
-            check("The entity", entity, codec -> codec.encodeEntity(entity));
-        } catch (Violation refused) {
-            refusedEntity = refused;
-            throw refused;
-        }
+        check("The entity", entity, codec -> codec.encodeEntity(entity));
         return shared(entity);
     }
 
-    /** Throws the violation of an entity that could not be encoded, which a dry run takes for the fold's exception. */
+    /** Throws the violation of a value that could not be encoded, which a leader of entities survives. */
     public void rethrow() {
-        if (refusedEntity != null) {
-            throw refusedEntity;
+        if (refusal != null) {
+            throw refusal;
         }
     }
 
@@ -250,8 +245,10 @@ public final class SimCodec implements Codec {
             try {
                 encoding.accept(production);
             } catch (CodecException refused) {
-                throw Invariant.ENCODING.violatedBy(
+                Violation violation = Invariant.ENCODING.violatedBy(
                         what + " " + value + " was rejected by the codec. " + refused.getMessage());
+                refusal = entities ? violation : null;
+                throw violation;
             }
         }
     }

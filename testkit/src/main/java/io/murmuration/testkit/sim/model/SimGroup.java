@@ -81,8 +81,17 @@ public record SimGroup(
     }
 
     @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    private @Nullable Object initialEntity() {
+        EntityState<?> entities = EntityState.in(machine().initial());
+        return entities == null ? null : entities.schema().initial();
+    }
+
     public boolean hasSameFolds() {
-        return EntityState.withoutTable(machine().initial()) instanceof Redeployment.SameFolds;
+        return initialEntity() instanceof Redeployment.SameFolds;
+    }
+
+    public boolean hasRandomFolds() {
+        return initialEntity() instanceof Redeployment.RandomFolds;
     }
 
     /** Whether a built-in machine is run to change its indices without machine versions. */

@@ -8,7 +8,10 @@ import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.spi.EntityState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -62,9 +65,39 @@ public final class States {
         if (!EntityState.rewrapped(one, "").equals(EntityState.rewrapped(other, ""))) {
             return false;
         }
+        if (contents(one, any -> true).equals(contents(other, any -> true))) {
+            return true;
+        }
         Set<String> optional = group.optionalIndices();
-        Predicate<byte[]> shared = key -> !IndexStates.isLocal(key) || !optional.contains(indexOf(key));
+        Predicate<byte[]> shared = key -> isShared(key, optional);
         return contents(one, shared).equals(contents(other, shared));
+    }
+
+    /** Whether a cell is the same on all replicas. */
+    public static boolean isShared(byte[] key, Set<String> optionalIndices) {
+        return !IndexStates.isLocal(key) || !optionalIndices.contains(indexOf(key));
+    }
+
+    /** Makes plain cells equal to others, with as few writes as possible. */
+    public static Cells updated(Cells plain, Cells wanted) {
+        Deque<Cells.Cell> old = new ArrayDeque<>();
+        plain.scan(new byte[0], CellKeys.end(), false, old::add);
+        Cells[] next = {plain};
+        wanted.scan(new byte[0], CellKeys.end(), false, cell -> {
+            while (!old.isEmpty() && Arrays.compareUnsigned(old.element().key(), cell.key()) < 0) {
+                next[0] = next[0].with(old.remove(), null, 1);
+            }
+            boolean known = !old.isEmpty() && Arrays.equals(old.element().key(), cell.key());
+            Object value = cell.value();
+            Object was = known ? old.remove().value() : null;
+            // An equal copy would not show that a fold modifies the stored object.
+            if (was != value && !(value instanceof String && value.equals(was))) {
+                next[0] = next[0].with(plain.cell(cell.key()), value, 1);
+            }
+            return true;
+        });
+        old.forEach(cell -> next[0] = next[0].with(cell, null, 1));
+        return next[0];
     }
 
     /** The keys and values of some cells, in order. */

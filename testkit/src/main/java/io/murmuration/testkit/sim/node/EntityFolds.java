@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the folds of one run of a replica with plain states, which stay readable when its table moves on. It also
- * checks what only a machine of entities can get wrong. Not thread-safe.
+ * checks what only a machine of entities can get wrong. {@link ResultChecker} takes over once results are logged. Not
+ * thread-safe.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class EntityFolds implements StateMachine.Observer {
@@ -54,15 +55,29 @@ final class EntityFolds implements StateMachine.Observer {
         return Objects.requireNonNull(EntityState.in(state));
     }
 
-    /** Reads the whole table only after a snapshot or a restart. Otherwise it reads what the fold has written. */
     @Override
-    @SuppressWarnings("ReferenceEquality") // comparing contents would read the table
     public void folded(Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
+        EntityState<?> after = entities(result.state());
+        Object own = node.environment().unwrapped(command);
+        String key = after.schema().commands().isInstance(own) ? after.schema().keyOf(own) : null;
+        node.environment().checked(() -> {
+            if (key != null) {
+                requireOwnTimers(key, result.actions());
+            }
+            requireBounded(Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
+        });
+        if (!ResultChecker.logsResults(before)) {
+            report(command, meta, before, result);
+        }
+    }
+
+    /** Reads the whole table only after a snapshot or a restart. Otherwise it reads what the fold has written. */
+    @SuppressWarnings("ReferenceEquality") // comparing contents would read the table
+    private void report(Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
         Object plainBefore = plain != null && (before == live || isReused(before)) ? plain : node.detached(before);
         EntityState<?> after = entities(result.state());
         Cells table = (Cells) entities(plainBefore).table();
-        Object own = node.environment().unwrapped(command);
-        String key = after.schema().commands().isInstance(own) ? after.schema().keyOf(own) : null;
+
         List<byte[]> keys = new ArrayList<>();
         for (RowTable.Write write = ((RowTable) after.table()).writeAt(meta.index());
                 write != null;
@@ -75,9 +90,7 @@ final class EntityFolds implements StateMachine.Observer {
                     node.disk().tables().inspect(() -> valueOf(after, each)).orElse(null),
                     1);
         }
-        if (key != null) {
-            requireOwnTimers(key, result.actions());
-        }
+
         if (meta.index() % INDEX_CHECK_INTERVAL == 0) {
             IndexChecks.requireMatching(node, after, after.with(table), meta.index());
         }
@@ -85,7 +98,7 @@ final class EntityFolds implements StateMachine.Observer {
             throw Invariant.SAME_STATE.violatedBy(node.name() + " counts " + after.size() + " entities at index "
                     + meta.index() + ", but has " + table.size() + ".");
         }
-        requireBounded(Objects.requireNonNull(RowTable.of(before)), Objects.requireNonNull(RowTable.of(after)));
+
         lastKeys = keys;
         written = Objects.requireNonNull(RowTable.of(after)).index() > 0;
         live = result.state();

@@ -5,10 +5,12 @@ import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.RuledCells;
+import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.model.States;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.ArrayList;
@@ -76,7 +78,10 @@ public final class EntityReads {
         plain.table().scan("", (key, entity, bytes) -> all.add(new Page.Entry<>(key, entity.get())));
         int from = random.nextInt(all.size() + 1);
         int until = random.nextInt(from, all.size() + 1);
-        int limit = random.nextInt(1, PAGE_LIMIT_MAX + 1);
+        // A longer page might end at its limit in bytes.
+        boolean large = all.stream()
+                .anyMatch(each -> SimCodec.sizeOf(each.entity(), null) > PageQuery.BYTES_MAX / (PAGE_LIMIT_MAX + 1));
+        int limit = large ? 1 : random.nextInt(1, PAGE_LIMIT_MAX + 1);
         // The lowest key that follows the previous entity.
         String start = from == 0 ? "" : all.get(from - 1).key() + '\0';
         KeyRange range = new KeyRange(start, keyAt(all, until), limit);

@@ -116,6 +116,25 @@ public interface Environment {
         throw new UnsupportedOperationException("This environment has no machine of entities.");
     }
 
+    default LeaderFolds leaderFolds() {
+        throw new UnsupportedOperationException("This environment has no machine of entities.");
+    }
+
+    /** Runs a check inside a fold, whose caller would swallow its failure, and fails the step. */
+    default void checked(Runnable check) {
+        check.run();
+    }
+
+    /** Whether the nodes may run below the latest feature level for a while. */
+    default boolean upgrades() {
+        return true;
+    }
+
+    /** Whether a later release will replace the node's, so that its folds may throw. */
+    default boolean isOutdated(SimNode node) {
+        return false;
+    }
+
     /** The application's own command inside a logged one. */
     default Object unwrapped(Command<?> command) {
         return command;

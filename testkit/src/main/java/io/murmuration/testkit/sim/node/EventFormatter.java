@@ -75,6 +75,8 @@ public final class EventFormatter {
         } else if (payload instanceof Payload.SchemaChanged changed) {
             SchemaChange change = SchemaChange.parse(changed.change());
             return " schema " + (change.step() + " " + change.target()).strip();
+        } else if (payload instanceof Payload.Evaluated evaluated) {
+            return contents(evaluated.original()) + " with its result";
         } else if (payload instanceof Payload.Aborted aborted) {
             return contents(aborted.original()) + " aborted " + aborted.reply().cause();
         }

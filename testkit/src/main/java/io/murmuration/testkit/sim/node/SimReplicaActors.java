@@ -16,6 +16,7 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.election.Election;
 import io.murmuration.core.log.Capabilities;
+import io.murmuration.core.log.Effect.Committed;
 import io.murmuration.core.log.LogSettings;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Blocks;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The election, log, state machine and snapshots of a running replica, each with its production driver. */
 final class SimReplicaActors implements ElectionDriver.FailureDetector {
+    private static final double UNOBSERVED = 0.8;
+
     private final SimNode node;
     private final Election election;
     private final ReplicatedLog log;
@@ -51,6 +54,9 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
     private final LogDriver logDriver;
     private final MachineDriver machineDriver;
     private final SimSnapshots snapshots;
+
+    /** Null without entities. */
+    private final @Nullable ResultChecker results;
 
     /** What the group actor sends at start. In production no other message can overtake it. */
     private final Map<ActorKind, Object> firstMessages = new EnumMap<>(ActorKind.class);
@@ -74,24 +80,19 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         Environment environment = node.environment();
         Recovered journal = point.recovered();
         EvictionShares memory = node.host().memory();
+        this.results = group.hasEntities() ? new ResultChecker(node) : null;
         this.machine = machine(environment.machine(node), replica, point, newest, tables);
         this.machineDriver = new MachineDriver(
                 replica,
                 machine,
                 memory,
                 node.host().scans(),
-                new SimActor(node, ActorKind.MACHINE),
+                new MachineHost(),
                 this::inBackground,
                 environment.effects(node));
         this.log = new ReplicatedLog(replica.self(), logSettings(), journal);
         log.shareLinks(node.host().linkWindows());
-        this.logDriver = new LogDriver(replica, log, memory, node.host().logDisk(), new SimActor(node, ActorKind.LOG) {
-            @Override
-            public void beforeEffect(Object effect) {
-                reportLeadership();
-                super.beforeEffect(effect);
-            }
-        });
+        this.logDriver = new LogDriver(replica, log, memory, node.host().logDisk(), new LogHost());
         SnapshotSettings settings = tables != null
                 ? tables.settings()
                 : new SnapshotSettings(
@@ -123,6 +124,35 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         firstMessages.put(ActorKind.ELECTION, new Message.Start());
     }
 
+    private final class LogHost extends SimActor {
+        LogHost() {
+            super(SimReplicaActors.this.node, ActorKind.LOG);
+        }
+
+        @Override
+        public void beforeEffect(Object effect) {
+            reportLeadership();
+            super.beforeEffect(effect);
+            if (results != null && effect instanceof Committed committed) {
+                results.committed(committed.entries());
+            }
+        }
+    }
+
+    private final class MachineHost extends SimActor {
+        MachineHost() {
+            super(SimReplicaActors.this.node, ActorKind.MACHINE);
+        }
+
+        @Override
+        public void toLog(LogMessage message) {
+            if (results != null && message instanceof LogMessage.DryRunEnded ended) {
+                results.dryRunEnded(ended.result());
+            }
+            super.toLog(message);
+        }
+    }
+
     private void inBackground(Runnable job) {
         long instance = node.instanceOf(ActorKind.MACHINE);
         node.environment().aside(node, "has hashed or copied its state", () -> {
@@ -139,17 +169,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
             @Nullable Image<?> newest,
             @Nullable SimTables tables) {
         Redeployment codec = new Redeployment(node.group().codec(), node.release());
-        StateMachine.Observer checks = node.group().hasEntities()
-                ? new EntityFolds(node)
-                : (command, meta, before, result) ->
-                        node.environment().observer().folded(node, command, meta, before, result);
-        StateMachine<S> observed = application.observed((command, meta, before, result) -> {
-            if (!result.actions().isEmpty()) {
-                node.environment().acts();
-            }
-            node.environment().folded(node, meta.index());
-            checks.folded(command, meta, before, result);
-        });
+        StateMachine<S> observed = observed(results == null ? application : results.in(application));
         Blueprint<S> blueprint = new Blueprint<>(
                         replica.group(),
                         replica.self(),
@@ -176,6 +196,27 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 point.recovered().metadata().results(),
                 List.of());
         return core;
+    }
+
+    /** Most replicas with random folds have no observer, as in production, once the checkers need none. */
+    private <S> StateMachine<S> observed(StateMachine<S> application) {
+        if (node.group().hasRandomFolds()
+                && (!node.environment().upgrades()
+                        || node.environment().leaderFolds().isAnyCommitted())
+                && node.random().chance(UNOBSERVED)) {
+            return application;
+        }
+        StateMachine.Observer checks = node.group().hasEntities()
+                ? new EntityFolds(node)
+                : (command, meta, before, result) ->
+                        node.environment().observer().folded(node, command, meta, before, result);
+        return application.observed((command, meta, before, result) -> {
+            if (!result.actions().isEmpty()) {
+                node.environment().acts();
+            }
+            node.environment().folded(node, meta.index());
+            checks.folded(command, meta, before, result);
+        });
     }
 
     private LogSettings logSettings() {
@@ -239,6 +280,9 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         } else if (to == ActorKind.MACHINE) {
             machineDriver.receive((MachineMessage) message);
             node.host().memoryChecker().check(node, machine);
+            if (results != null) {
+                node.environment().checked(() -> results.stepped(machine));
+            }
         } else if (message instanceof Message.Start) {
             electionDriver.start();
         } else {

@@ -27,8 +27,7 @@ public record SimSnapshotReader(SimNode node, UUID group, Members founded) {
     public Snapshot read(Blocks bytes) {
         SimCodec codec = node.group().codec();
         if (node.group().hasTable()) {
-            Image<?> image = SimTables.offline(this, tables -> tables.decode(bytes));
-            return node.detachedImage(image).encoded(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX);
+            return node.detachedImage(load(bytes)).encoded(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX);
         }
         Record stored = codec.snapshot(bytes);
         if (!(stored instanceof SuccessorSnapshot successor)) {
@@ -37,6 +36,13 @@ public record SimSnapshotReader(SimNode node, UUID group, Members founded) {
         Image<?> previous = successor.previous().size() == 0 ? null : Image.of(read(successor.previous()), codec);
         return succeed(node.environment().machine(node), previous, successor)
                 .encoded(group, codec, NodeLimits.SNAPSHOT_BYTES_MAX);
+    }
+
+    /** Like {@link #read}, but entities keep their bytes, to which later entries may refer. */
+    public Image<?> load(Blocks bytes) {
+        return node.group().hasTable()
+                ? SimTables.offline(this, tables -> tables.decode(bytes))
+                : Image.of(read(bytes), node.group().codec());
     }
 
     /** Returns a stored snapshot as a backup holds it, with all its entities. */

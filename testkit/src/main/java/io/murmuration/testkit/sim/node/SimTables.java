@@ -14,6 +14,7 @@ import io.murmuration.testkit.Reordered;
 import io.murmuration.testkit.sim.disk.SimTableDisk;
 import io.murmuration.testkit.sim.disk.SimTableFiles;
 import io.murmuration.testkit.sim.model.Invariant;
+import io.murmuration.testkit.sim.model.Padding;
 import io.murmuration.testkit.sim.model.SimCodec;
 import java.util.Objects;
 import java.util.UUID;
@@ -111,12 +112,17 @@ public final class SimTables implements TableSnapshots.Heads {
     private record EntityCodec(SimNode node) implements Codec {
         @Override
         public Encoded encode(Object entity) {
-            return node.group().codec().encodeEntity(entity);
+            Encoded small = node.group().codec().encodeEntity(entity);
+            return entity instanceof SimCodec.Sized sized ? Padding.add(small, sized.bytes(), node.number()) : small;
         }
 
         @Override
         public Object decode(Encoded encoded) {
             Object entity = node.group().codec().decode(encoded);
+            if (entity instanceof SimCodec.Sized && !Padding.isIntact(encoded.bytes())) {
+                throw Invariant.LOGGED_RESULT.violatedBy(
+                        node.label() + " has bytes for " + entity + " that no node has written.");
+            }
             boolean reorders = node.number() % 2 == 1
                     && !(entity instanceof TableProfile.FewEntities)
                     && !node.disk().tables().isInspected();

@@ -153,7 +153,7 @@ public final class FaultProfile {
 
     /** Chooses the faults that only runs of independent groups have. */
     public void drawForGroups(SimGroup group, boolean oneGroup) {
-        draw(Fault.UPGRADE, group.redeploysIndices() ? NAMED : LATER);
+        draw(Fault.UPGRADE, group.redeploysIndices() ? NAMED : group.hasSameFolds() ? 2 * LATER : LATER);
         draw(Fault.MUTABLE_STATE, LATER);
         if (allowed.contains(Fault.PLACED) && allowed.size() <= 2 * FEW) {
             faults.add(Fault.PLACED);

@@ -6,7 +6,6 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.RestorePoint;
-import io.murmuration.core.model.Snapshot;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.profile.SimRandom;
@@ -104,10 +103,10 @@ final class LostMajorityIncident extends SuccessorIncident {
     }
 
     /** The state that the survivor would have reached by committing its whole log. */
-    private static <S> Machine<S> replay(Blueprint<S> blueprint, @Nullable Snapshot snapshot, Recovered journal) {
+    private static <S> Machine<S> replay(Blueprint<S> blueprint, @Nullable Image<?> snapshot, Recovered journal) {
         Machine<S> machine = snapshot == null
                 ? new Machine<>(blueprint, journal.baseMembers())
-                : Machine.restored(blueprint, Image.of(snapshot, blueprint.codec()));
+                : Machine.restored(blueprint, snapshot);
         for (Entry entry : journal.entries()) {
             if (entry.index() > machine.applied().index()) {
                 machine.committed(List.of(entry), false);

@@ -5,6 +5,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -34,10 +35,13 @@ final class RollingUpgrades {
     private final int[] releases;
     private final int lastRelease;
 
+    /** So many releases count as one, and take turns in any run. */
+    private final int variants;
+
     /** Below the latest level a fold that throws stops the group, and entities are refused. Then only releases vary. */
     private final boolean mixesLevels;
 
-    /** Processes that start before this time stay below the stored schema, so that a timer builds their indices. */
+    /** Processes that start before this time stay at level 6, where all replicas fold and a timer builds indices. */
     private final long describedFrom;
 
     private boolean calm;
@@ -45,7 +49,8 @@ final class RollingUpgrades {
     RollingUpgrades(Simulation simulation, SimGroup group, boolean managed, SimRandom random) {
         int nodes = group.names().size();
         this.releases = new int[nodes];
-        this.lastRelease = group.releases().size() - 1;
+        this.variants = group.hasRandomFolds() ? Redeployment.RandomFolds.VARIANTS : 1;
+        this.lastRelease = group.releases().size() / variants - 1;
         this.simulation = simulation;
         this.engine = simulation.engine();
         this.random = random;
@@ -72,7 +77,8 @@ final class RollingUpgrades {
     /** The release that the node's current process runs. */
     StateMachine<?> releaseOf(SimNode node) {
         pick(node);
-        return node.group().releases().get(releases[node.number()]);
+        int variant = Math.floorMod(node.host().process() + node.number(), variants);
+        return node.group().releases().get(variants * releases[node.number()] + variant);
     }
 
     /** Whether the node runs an older release than others may, so that it may be unable to apply their entries. */

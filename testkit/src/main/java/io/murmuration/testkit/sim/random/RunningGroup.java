@@ -139,9 +139,14 @@ public final class RunningGroup extends EngineGroup implements LeadershipChecker
         boolean foldsAlike = group().hasSameFolds()
                 && machine(node).options().version()
                         == group().lastRelease().options().version();
-        return (simulation.upgrades().isOutdated(node) && !foldsAlike)
+        return (isOutdated(node) && !foldsAlike)
                 || (group().rejectsOnException()
                         && (withoutDryRuns || observer().hasForked()));
+    }
+
+    @Override
+    public boolean isOutdated(SimNode node) {
+        return simulation.upgrades().isOutdated(node);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.recovery;
 
+import io.murmuration.core.apply.Image;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
@@ -7,7 +8,6 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.Replay;
 import io.murmuration.core.model.RestorePoint;
-import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.storage.SuccessorRecords;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads and rewrites the disk of a stopped node, as {@code murmuration recover} does. Not thread-safe. */
 public final class SurvivorDisk {
     public final SimSnapshotReader reader;
-    public final @Nullable Snapshot snapshot;
+    public final @Nullable Image<?> snapshot;
     public final Recovered journal;
     private final SimNode node;
     private final List<StoreRecord> stored;
@@ -41,7 +41,7 @@ public final class SurvivorDisk {
         reader = new SimSnapshotReader(node, Objects.requireNonNull(read.group()), read.founded());
         Blocks newest = node.disk().newestSnapshot();
         bytes = newest == null ? Blocks.of(new byte[0]) : newest;
-        snapshot = newest == null ? null : reader.read(bytes);
+        snapshot = newest == null ? null : reader.load(bytes);
         covered = snapshot == null ? EntryId.NONE : snapshot.last();
         journal = StartingPoint.of(read, covered, snapshot == null ? Members.NONE : snapshot.members())
                 .recovered();

@@ -15,6 +15,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.sim.Workload;
+import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.profile.SimRandom;
@@ -53,7 +54,7 @@ public final class Wallets implements Workload {
     private final boolean refusesKeys;
 
     /** An entity. Its history is a hash of everything that was folded into it. */
-    public record Wallet(long balance, int history) implements TableProfile.FewEntities {
+    public record Wallet(long balance, int history) implements TableProfile.FewEntities, Redeployment.SameFolds {
         Wallet plus(long amount, Meta meta) {
             return new Wallet(balance + amount, new SimRandom(31L * history + meta.index()).nextInt());
         }

@@ -17,6 +17,7 @@ import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.StateInvariant;
+import io.murmuration.testkit.sim.model.States;
 import io.murmuration.testkit.sim.node.EntityReads;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimObserver;
@@ -140,7 +141,7 @@ final class ServiceChecker implements SimObserver {
     @Override
     public void folded(SimNode node, Command<?> command, Meta meta, Object before, Applied<?, ?> result) {
         if (result.state() instanceof ShardState<?> state) {
-            engine.checked(() -> applied(node, (Traced) state.content()));
+            engine.checked(() -> applied(node, (Traced) ((ShardState<?>) before).content(), (Traced) state.content()));
         }
     }
 
@@ -153,7 +154,16 @@ final class ServiceChecker implements SimObserver {
         return history.length == 0 ? run.service().machine().initial() : states.get(history);
     }
 
-    private void applied(SimNode node, Traced state) {
+    private void applied(SimNode node, Traced before, Traced state) {
+        if (stateAfter(before.history()) instanceof EntityState<?> last) {
+            if (!States.contents(last, CellKeys::holdsValue).equals(States.contents(before, CellKeys::holdsValue))) {
+                throw Invariant.SAME_STATE.violatedBy("A command was folded into " + before.content() + " after "
+                        + before.history() + ", but the last of these has left " + last + ".");
+            }
+            if (before.history().equals(state.history())) {
+                return; // The indices may have changed since the last command.
+            }
+        }
         int shard = node.place() - 1;
         History history = state.history();
         Object first = states.putIfAbsent(history, state.content());

@@ -70,9 +70,13 @@ final class ServiceFaults {
             operator.startLater(process, random.around(initial.contains(process.name()) ? timeout : 30 * timeout));
         }
         if (simulation.profile().has(Fault.UPGRADE)) {
+            boolean foldsFirst = simulation.groups().get(1).group().hasSameFolds()
+                    && engine.random("first level").chance(0.7);
             for (SimProcess process : simulation.nodes()) {
                 boolean planned = simulation.profile().has(Fault.PLANNED_WORK);
-                process.featureLevel = planned ? FeatureLevel.PENDING_WORK : FeatureLevel.MANAGED_STATE;
+                process.featureLevel = foldsFirst
+                        ? FeatureLevel.CHECKED_REPLAY
+                        : planned ? FeatureLevel.PENDING_WORK : FeatureLevel.MANAGED_STATE;
                 if (!planned) {
                     engine.later(random.between(4 * timeout, 30 * timeout), "", () -> upgrade(process));
                 }

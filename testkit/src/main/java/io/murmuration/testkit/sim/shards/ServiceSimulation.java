@@ -4,6 +4,7 @@ import io.murmuration.EffectHandler;
 import io.murmuration.Group;
 import io.murmuration.actor.driver.NestedStages;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.node.ShardingSettings;
@@ -18,6 +19,7 @@ import io.murmuration.testkit.sim.availability.SteadyRun;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.feed.SimProjections;
 import io.murmuration.testkit.sim.model.Invariant;
+import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -49,6 +51,7 @@ public final class ServiceSimulation {
     private final ServiceRun run;
     private final List<ServiceGroup> groups = new ArrayList<>();
     private final ShardedGroup<?> service;
+    private final List<ShardedGroup<TracedService.Traced>> releases;
     private final @Nullable SteadyRun steady;
     private final FaultProfile profile;
     private final Rules rules;
@@ -68,7 +71,13 @@ public final class ServiceSimulation {
         this.run = run;
         Map<Class<?>, EffectHandler<?>> handlers = new HashMap<>();
         run.handlers().forEach((type, handler) -> handlers.put(type, guarded(handler)));
-        this.service = TracedService.of(run.service(), handlers);
+        List<? extends StateMachine<?>> machines = run.workload() instanceof Redeployment.OfService changing
+                ? changing.releases()
+                : List.of(run.service().machine());
+        this.releases = machines.stream()
+                .map(machine -> TracedService.of(run.service(), machine, handlers))
+                .toList();
+        this.service = releases.get(0);
         SimRandom random = SimRandom.named(run.seed(), "service");
         Duration timeout = run.electionTimeout();
         Set<Fault> allowed = EnumSet.noneOf(Fault.class);
@@ -262,6 +271,11 @@ public final class ServiceSimulation {
 
     ShardedGroup<?> service() {
         return service;
+    }
+
+    /** The release that a node's current process runs. */
+    ShardedGroup<?> serviceOf(SimNode node) {
+        return releases.get(Math.floorMod(node.host().process() + node.number(), releases.size()));
     }
 
     /** The processes with names of their own. */

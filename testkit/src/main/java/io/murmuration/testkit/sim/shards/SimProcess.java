@@ -96,7 +96,7 @@ final class SimProcess implements ClusterView {
                 NOPLogger.NOP_LOGGER,
                 () -> false,
                 new CompletableFuture<>());
-        service = RoutedService.start(context, simulation.service(), true, shards -> {});
+        service = RoutedService.start(context, simulation.serviceOf(first()), true, shards -> {});
     }
 
     /** Evaluation takes no simulated time, so only the smallest share causes pauses. */

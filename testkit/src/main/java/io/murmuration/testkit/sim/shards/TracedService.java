@@ -95,12 +95,14 @@ final class TracedService {
             History history) {}
 
     private final ShardedGroup<Object> application;
+    private final StateMachine<Object> inner;
     private final List<Class<?>> sentTypes;
 
     /** A key of each shard. */
     private final String[] keys;
 
-    private TracedService(ShardedGroup<Object> application) {
+    private TracedService(ShardedGroup<Object> application, StateMachine<Object> inner) {
+        this.inner = inner;
         this.application = application;
         this.sentTypes = application.sentCommands();
         this.keys = new String[application.shards()];
@@ -113,8 +115,9 @@ final class TracedService {
 
     /** An effect without a handler succeeds with no result. */
     @SuppressWarnings({"unchecked", "rawtypes"}) // the states and effects are passed only to the application's code
-    static ShardedGroup<Traced> of(ShardedGroup<?> application, Map<Class<?>, EffectHandler<?>> handlers) {
-        TracedService traced = new TracedService((ShardedGroup<Object>) application);
+    static ShardedGroup<Traced> of(
+            ShardedGroup<?> application, StateMachine<?> release, Map<Class<?>, EffectHandler<?>> handlers) {
+        TracedService traced = new TracedService((ShardedGroup<Object>) application, (StateMachine<Object>) release);
         ShardedGroup<Traced> service = ShardedGroup.of(
                         application.name(),
                         traced.machine(),
@@ -152,7 +155,7 @@ final class TracedService {
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // the application's builder has checked the types of the replies
     private StateMachine<Traced> machine() {
-        StateMachine<Object> inner = application.machine();
+
         StateMachine.Builder<Traced> builder = StateMachine.startingFrom(new Traced(inner.initial(), History.EMPTY));
         // Timers, the results of effects and upgrades bring the application's own commands.
         Fold<Traced, Command<?>, Object> local = (state, command, meta) -> apply(state, command, 0, command, meta);
@@ -209,7 +212,7 @@ final class TracedService {
     }
 
     private Applied<Traced, Object> apply(Traced state, Command<?> logged, long id, Command<?> command, Meta meta) {
-        Applied<Object, ?> result = application.machine().apply(state.content(), command, meta);
+        Applied<Object, ?> result = inner.apply(state.content(), command, meta);
         History before = state.history();
         long hash = before.hashAfter(id, meta);
         List<Action> actions = new ArrayList<>();

@@ -127,10 +127,11 @@ final class SchemaScenariosTest {
     }
 
     @Test
-    void anIndexIsDiscardedWhileAMemberLacksItAndThenBuiltAgain() {
+    void anIndexIsNotBuiltWhileAMemberLacksIt() {
         List<SimNode> lacking = List.of(group.follower());
         group.deploy(UNINDEXED, lacking);
         group.ask(new Write(9));
+        group.ask(REBUILD);
         group.pass(2);
         long changes = changes();
         group.pass(10);
@@ -142,8 +143,24 @@ final class SchemaScenariosTest {
     }
 
     @Test
-    void aSnapshotRemembersThatAnIndexHasMissedAWrite() {
-        List<SimNode> lacking = List.of(group.follower());
+    void aMemberThatLacksAnIndexGetsItsEntriesFromTheLoggedResults() {
+        SimNode lacking = group.follower();
+        long changes = changes();
+        group.deploy(UNINDEXED, List.of(lacking));
+        group.ask(new Write(9));
+        group.snapshot();
+        group.deploy(THIRDS, List.of(lacking));
+
+        assertAllAnswer(3, 6, 9);
+        assertThat(changes()).isEqualTo(changes);
+    }
+
+    @Test
+    void aSnapshotRemembersThatAnIndexHasMissedItsBuild() {
+        List<SimNode> lacking = List.of(crash(group.follower()));
+        group.ask(REBUILD);
+        assertAllAnswer(3, 6);
+
         group.withholdsReports = true;
         group.deploy(UNINDEXED, lacking);
         group.ask(new Write(9));

@@ -1,0 +1,155 @@
+package io.murmuration.testkit.sim.scenario;
+
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.Index;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.Rows;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.Table;
+import io.murmuration.machine.internal.EntityRows;
+import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.testkit.sim.Workload;
+import io.murmuration.testkit.sim.model.Redeployment;
+import io.murmuration.testkit.sim.model.SimCodec;
+import io.murmuration.testkit.sim.profile.SimRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Defines the built-in machine that only logged results can replicate. From that feature level on, no fold gives the
+ * same result twice, each release has other folds, and some throw. Below it, they are deterministic.
+ */
+public final class Dice implements Workload, Redeployment.OfService {
+    private static final Table<Mark> MARKS = Table.of("marks", Mark.class);
+    private static final Index<Mark, Integer> FACE = MARKS.index("face", Mark::face);
+    private static final int DELTA_BYTES = 4_200;
+    private static final int PIECES_BYTES = 140_000;
+
+    private final SimRandom entropy;
+    private final boolean sharded;
+    private final int cups;
+    private final int shards;
+    private final double largeShare;
+    private final double hugeShare;
+
+    /** An invalid key leaves the upgrade to a timer. */
+    private final String upgraded;
+
+    /** An entity. */
+    public record Cup(long sum, int bytes) implements SimCodec.Sized, Redeployment.RandomFolds {}
+
+    record Mark(int face) {}
+
+    sealed interface ToCup {
+        String cup();
+    }
+
+    record Roll(String cup, boolean fails) implements ToCup, Command<Long> {}
+
+    record Upgrade(String cup, int from, int to) implements ToCup, Command<Void> {}
+
+    record Show(String cup) implements Query<Cup> {}
+
+    /** Chooses the number of cups and shards, and how many cups need deltas or pieces. */
+    public Dice(long seed, boolean sharded) {
+        this.entropy = SimRandom.named(seed, "dice");
+        this.sharded = sharded;
+        this.cups = entropy.nextInt(2, 9);
+        this.shards = entropy.nextInt(2, 4);
+        this.largeShare = entropy.pick(List.of(0.0, 0.2, 0.6));
+        this.hugeShare = entropy.chance(0.4) ? 0.02 : 0;
+        this.upgraded = !sharded && entropy.chance(0.1) ? "" : cup(entropy);
+    }
+
+    /** The variants of version 1. A single group also has those of version 2, first with an upgrade that throws. */
+    @Override
+    public List<StateMachine<Entities<Cup>>> releases() {
+        return IntStream.range(0, (sharded ? 1 : 3) * Redeployment.RandomFolds.VARIANTS)
+                .mapToObj(this::release)
+                .toList();
+    }
+
+    public ShardedGroup<Entities<Cup>> service() {
+        return ShardedGroup.of(
+                "dice", release(0), ShardSettings.ofShards(shards).withReplicationFactor(3));
+    }
+
+    private StateMachine<Entities<Cup>> release(int number) {
+        int generation = number / Redeployment.RandomFolds.VARIANTS;
+        return Entities.startingFrom(new Cup(0, 0), ToCup.class, ToCup::cup)
+                .table(MARKS)
+                .index(FACE)
+                .onRows(
+                        Roll.class,
+                        (cup, rows, roll, meta) -> isLogged(rows, roll.fails())
+                                ? roll(cup, rows, roll, entropy, 7 + number)
+                                : roll(cup, rows, roll, new SimRandom(31 * cup.sum() + meta.index()), 6))
+                .onRows(
+                        Upgrade.class,
+                        (cup, rows, upgrade, meta) -> Applied.of(new Cup(
+                                cup.sum() + (isLogged(rows, generation == 1) ? entropy.nextInt() : 1), cup.bytes())))
+                .answering(Show.class, Show::cup, (cup, show) -> cup)
+                .emitting(Roll.class)
+                .version(generation == 0 ? 1 : 2, (from, to) -> new Upgrade(upgraded, from, to))
+                .build();
+    }
+
+    /** Only then may a fold fail. */
+    private static boolean isLogged(Rows rows, boolean fails) {
+        boolean logged = FoldRules.of(((EntityRows) rows).table()).keepsWork();
+        if (logged && fails) {
+            throw new IllegalStateException("a planted bug");
+        }
+        return logged;
+    }
+
+    private Applied<Cup, Long> roll(Cup cup, Rows rows, Roll roll, SimRandom random, int faces) {
+        Cup next = new Cup(faces * cup.sum() + random.nextInt(), bytesAfter(cup.bytes(), random));
+        if (random.chance(0.3)) {
+            rows.put(MARKS, "m" + random.nextInt(3), new Mark(random.nextInt(faces)));
+            rows.delete(MARKS, "m" + random.nextInt(3));
+        }
+        Applied<Cup, Long> result = Applied.of(next, next.sum());
+        return switch (random.nextInt(16)) {
+            case 0 -> Applied.rejected(cup, "The die with " + faces + " faces has left the table.");
+            case 1 -> result.delete();
+            case 2 -> result.cancel("again");
+            case 3, 4 ->
+                result.schedule(
+                        "again", Duration.ofMillis(random.nextInt(400)), new Roll(roll.cup(), random.chance(0.05)));
+            case 5, 6, 7 -> result.emit(roll.cup(), new Roll(cup(random), false));
+            default -> result;
+        };
+    }
+
+    private int bytesAfter(int bytes, SimRandom random) {
+        if (random.chance(hugeShare)) {
+            return random.nextInt(PIECES_BYTES, 2 * PIECES_BYTES);
+        }
+        if (random.chance(bytes < PIECES_BYTES ? 0.8 : 0.2)) {
+            return bytes + random.nextInt(8);
+        }
+        return random.chance(largeShare) ? DELTA_BYTES : 0;
+    }
+
+    @Override
+    public Command<?> next(RandomGenerator random, int caller) {
+        return new Roll(cup(random), random.nextInt(30) == 0);
+    }
+
+    @Override
+    public @Nullable Query<?> query(RandomGenerator random, int caller) {
+        return random.nextBoolean() ? new Show(cup(random)) : null;
+    }
+
+    private String cup(RandomGenerator random) {
+        return "c" + random.nextInt(cups);
+    }
+}
