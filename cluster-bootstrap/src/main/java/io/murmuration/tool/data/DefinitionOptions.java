@@ -54,7 +54,8 @@ public final class DefinitionOptions {
                             definition.substring(dot + 1).replace("()", "")),
                     loader);
         } catch (InvocationTargetException | ExceptionInInitializerError thrown) {
-            throw CommandException.unusable(definition + " has thrown " + thrown.getCause() + ". " + HOW);
+            throw CommandException.unusable(definition + " has thrown "
+                    + String.valueOf(thrown.getCause()).replaceFirst("\\.?$", ". ") + HOW);
         } catch (ReflectiveOperationException | LinkageError missing) {
             throw CommandException.unusable(definition + " cannot be loaded (" + missing + "). " + HOW);
         }

@@ -125,7 +125,8 @@ final class EntityColumns {
                     (keys.length == 0 ? "It has no key. " : "It has several columns that could be the key. ")
                             + expected());
         }
-        int type = types.size() > 1 && !fieldNames.contains(TYPE) ? normal.indexOf(TYPE) : -1;
+        boolean sealed = !SealedTypes.familiesOf(types.get(0).type).isEmpty();
+        int type = sealed && !fieldNames.contains(TYPE) ? normal.indexOf(TYPE) : -1;
         for (int at = 0; at < names.size(); at++) {
             String name = normal.get(at);
             if (!name.isEmpty() && normal.indexOf(name) != at) {
@@ -200,7 +201,7 @@ final class EntityColumns {
     }
 
     private EntityFields typeOf(Header header, Line line) {
-        if (types.size() == 1) {
+        if (types.size() == 1 && (header.type() < 0 || header.type() == header.key())) {
             return types.get(0);
         }
         String name = header.type() < 0 ? "" : ColumnOptions.normal(line.text(header.type()));

@@ -187,6 +187,25 @@ final class PlainFilesTest {
         }
     }
 
+    sealed interface Card {}
+
+    record Valid(long cents) implements Card {}
+
+    @Test
+    void theColumnIsOptionalForASealedTypeWithOneClass() throws IOException {
+        try (Application sealed = Application.start(
+                Entities.<Card, Touch>startingFrom(new Valid(0), Touch.class, Touch::person)
+                        .on(Touch.class, (card, touch, meta) -> Applied.of(card))
+                        .build(),
+                getClass().getClassLoader())) {
+            for (String text : List.of("id,type,cents\na,Valid,7\n", "id,cents\na,7\n")) {
+                assertThat(read(sealed, text.getBytes(UTF_8))).isEqualTo(Map.of("a", new Valid(7)));
+            }
+            assertThatThrownBy(() -> read(sealed, "id,type,cents\na,Lost,7\n".getBytes(UTF_8)))
+                    .hasMessageContaining("line 2, field type");
+        }
+    }
+
     private void refused(String text, String why) {
         assertThatThrownBy(() -> read(text))
                 .isInstanceOf(CommandException.class)
