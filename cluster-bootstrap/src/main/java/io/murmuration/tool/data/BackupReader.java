@@ -22,6 +22,7 @@ import io.murmuration.machine.internal.CellLayout;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.internal.TimerKey;
@@ -110,6 +111,7 @@ final class BackupReader {
     private Item.Shard note(BackupSource shard) throws IOException {
         if (schema != null && shard.head().members().featureLevel() >= Item.Shard.LEVEL_DESCRIBED) {
             Cells outline = BackupOutline.read(shard.file(), codec).cells();
+            requireUpgraded(shard, outline);
             StoredSchema stored = StoredSchema.read(outline);
             if (stored != null) {
                 schema.add(stored, outline);
@@ -129,6 +131,19 @@ final class BackupReader {
                     head.managed().version(),
                     head.managed().retention(),
                     Math.max(Item.Shard.LEVEL_MIN, head.members().featureLevel()));
+        }
+    }
+
+    /** No item carries a pending upgrade, so the moved data would have the version without its command. */
+    private static void requireUpgraded(BackupSource shard, Cells outline) {
+        PendingUpgrade pending = PendingUpgrade.in(outline);
+        if (pending != null) {
+            throw CommandException.unusable(
+                    ("The group " + shard.info().group() + " has not applied its upgrade from machine version "
+                                            + pending.from() + ". " + pending.failure())
+                                    .strip()
+                            + " Wait until it has, and take the data again. If only this backup is left, first"
+                            + " restore it without --shards, and start the nodes.");
         }
     }
 

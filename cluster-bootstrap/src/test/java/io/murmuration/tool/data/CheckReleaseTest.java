@@ -104,6 +104,16 @@ final class CheckReleaseTest extends DataFiles {
         }
     }
 
+    @Test
+    void aReleaseMustKeepTheCommandOfAPendingUpgrade() throws IOException {
+        FoldedService service = filled(new Application(Diaries.upgrading(), LOADER, SYSTEM), 0, 7);
+        service.failUpgrade(0);
+        Path backup = service.backUp(next());
+
+        expect(Diaries.upgrading(), backup, "needs a step: The upgrade from machine version 0 to 1 .*It has a bug");
+        expect(Diaries.with(PAGES, Page::text).version(1).build(), backup, "breaking: .*would skip it");
+    }
+
     private static StateMachine<?> publishing(int days) {
         return Diaries.with(PAGES, Page::text)
                 .publishing(Page.class, Duration.ofDays(days), 1 << 20)

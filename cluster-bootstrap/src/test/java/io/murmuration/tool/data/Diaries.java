@@ -79,6 +79,12 @@ final class Diaries {
         return with(PAGES, Page::text).build();
     }
 
+    static StateMachine<?> upgrading() {
+        return with(PAGES, Page::text)
+                .version(1, (from, to) -> new Write("ann", "upgraded"))
+                .build();
+    }
+
     static StateMachine<?> lowerCase() {
         return with(PAGES, page -> page.text().toLowerCase(Locale.ROOT)).build();
     }

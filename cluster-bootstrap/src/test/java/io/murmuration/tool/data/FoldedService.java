@@ -8,7 +8,9 @@ import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.MachineSettings;
+import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.result.ResultWriter;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
@@ -27,6 +29,7 @@ import io.murmuration.core.model.table.TableWriter;
 import io.murmuration.data.BackupRows;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.Relayed;
@@ -92,7 +95,24 @@ final class FoldedService {
 
     void fold(int shard, Payload payload) {
         AppliedState<?> state = shards.get(shard);
-        state.fold(new Entry(new EntryId(state.applied().index() + 1, 1), 1_000_000 + clocks[shard], payload), null);
+        Entry entry = new Entry(new EntryId(state.applied().index() + 1, 1), 1_000_000 + clocks[shard], payload);
+        PreparedEntry next = PreparedEntry.of(entry, state);
+        if (state.logsResults() && next.command() != null) {
+            byte[] result = new ResultWriter(state)
+                    .write(next, state.evaluator().evaluate(next))
+                    .bytes();
+            entry = new Entry(entry.id(), entry.timeMillis(), new Payload.Evaluated(payload, result));
+        }
+        state.fold(entry, null);
+    }
+
+    /** Activates version 1 in a shard, and lets its upgrade fail. */
+    void failUpgrade(int shard) {
+        fold(shard, new Payload.MembersSet(shards.get(shard).members().withMachineVersion(1)));
+        fold(
+                shard,
+                new Payload.SchemaChanged(
+                        new SchemaChange(SchemaChange.Step.UPGRADE_FAILED, "", "It has a bug.").text()));
     }
 
     void pass(int shard, long millis) {

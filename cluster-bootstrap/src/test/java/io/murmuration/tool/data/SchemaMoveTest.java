@@ -139,6 +139,28 @@ final class SchemaMoveTest extends DataFiles {
     }
 
     @Test
+    void dataIsNotMovedWhileAShardHasAPendingUpgrade() throws IOException {
+        try (Application release = Diaries.start(Diaries.upgrading())) {
+            FoldedService service = filled(release, 2, 7);
+            Payload upgraded = new Payload.SchemaChanged(new SchemaChange(SchemaChange.Step.UPGRADE, "").text());
+            service.failUpgrade(0);
+            service.failUpgrade(1);
+            service.fold(0, upgraded);
+            Path backup = service.backUp(next());
+
+            for (boolean asJson : List.of(false, true)) {
+                assertThatThrownBy(() -> move(release, backup, layout(3), asJson))
+                        .hasMessageContainingAll("from machine version 0.", "It has a bug.", "take the data again");
+            }
+
+            service.fold(1, upgraded);
+            assertThat(restored(release, move(release, service.backUp(next()), layout(3), true), 3)
+                            .cells())
+                    .isEqualTo(service.cells());
+        }
+    }
+
+    @Test
     void aPlainImportStaysAtTheConfiguredFeatureLevel() throws IOException {
         Path backup = importCsv("murmuration.feature-level-max = 6");
         assertThat(restored(FIRST, backup, 0).shards.get(0).members().featureLevel())

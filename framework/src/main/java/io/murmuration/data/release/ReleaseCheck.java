@@ -8,7 +8,9 @@ import io.murmuration.actor.format.BackupFormat;
 import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.data.BackupOutline;
+import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.internal.StoredSchema;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -43,6 +45,10 @@ public record ReleaseCheck(StateMachine<?> machine, Codec codec, ReleaseReport r
             return;
         }
         compareVersion(backup.head().managed().version());
+        PendingUpgrade pending = PendingUpgrade.in(backup.cells());
+        if (pending != null) {
+            compareUpgrade(pending, backup.head().managed().version());
+        }
         RelationChanges relations = entities ? new RelationChanges(this, backup.cells()) : null;
         if (relations != null) {
             relations.compare();
@@ -70,6 +76,29 @@ public record ReleaseCheck(StateMachine<?> machine, Codec codec, ReleaseReport r
                     SAFE,
                     "The machine version rises from " + active + " to " + declared
                             + ". Once all members run this release, it cannot be rolled back.");
+        }
+    }
+
+    /** Only a failure shows that the upgrade has a command. */
+    private void compareUpgrade(PendingUpgrade pending, int active) {
+        String problem = "The upgrade from machine version " + pending.from() + " to " + active + " is pending. ";
+        MachineOptions.Upgrade upgrade = machine.options().upgrade();
+        boolean hasCommand;
+        try {
+            hasCommand = upgrade != null && upgrade.command(pending.from(), active) != null;
+        } catch (RuntimeException thrown) {
+            report.add(BREAKING, problem + "This release cannot create its command (" + thrown + "). Correct that.");
+            return;
+        }
+        if (pending.failure().isEmpty()) {
+            report.add(STEP, problem + "Wait until the running release has applied it.");
+        } else if (hasCommand) {
+            report.add(STEP, problem + "Test that this release can fold its command. " + pending.failure());
+        } else {
+            report.add(
+                    BREAKING,
+                    problem + "This release has no command for it, and would skip it. Keep the command,"
+                            + " and correct its fold.");
         }
     }
 
