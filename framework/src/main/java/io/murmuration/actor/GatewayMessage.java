@@ -3,6 +3,7 @@ package io.murmuration.actor;
 import io.murmuration.ReplicaRole;
 import io.murmuration.actor.dispatch.PendingResult;
 import io.murmuration.core.apply.ReadHandler;
+import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.admin.AdminRequest;
@@ -10,6 +11,7 @@ import io.murmuration.spi.Ancestry;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -184,6 +186,14 @@ public interface GatewayMessage {
      * @param progress receives the progress of tables of entities, on the Gateway's thread
      */
     record Verify(long askedAt, long deadline, PendingResult outcome, Consumer<String> progress) implements Asked {}
+
+    /** From Log: compare the members' states, for as long as an activation awaits that. Neither function may block. */
+    record CompareStates(BooleanSupplier awaited, Consumer<HashCollector.Result> done) implements GatewayMessage {
+        @Override
+        public String toString() {
+            return "CompareStates";
+        }
+    }
 
     /** Runs the first phase of a purge, or with an id for the journals the second. {@code progress} must not block. */
     record Purge(@Nullable UUID scrub, long askedAt, long deadline, PendingResult outcome, Consumer<String> progress)

@@ -1,6 +1,7 @@
 package io.murmuration.actor;
 
 import io.murmuration.core.apply.ResultTracker;
+import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.FoundingRpc;
@@ -118,6 +119,9 @@ public sealed interface LogMessage
 
     /** Current releases cannot apply the entries up to an index, so followers need a snapshot in their place. */
     record Obsolete(long index) implements Local {}
+
+    /** Answers {@link GatewayMessage.CompareStates}. */
+    record Compared(long number, HashCollector.Result result) implements Local {}
 
     /** A member reports the deletion of the group. */
     record DeletedAt(long index) implements Local {}

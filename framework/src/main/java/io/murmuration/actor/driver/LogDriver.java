@@ -18,6 +18,7 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.PeerNotices;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Passes messages to a {@link ReplicatedLog} and performs its effects in order. Not thread-safe. */
 public final class LogDriver {
@@ -31,6 +32,8 @@ public final class LogDriver {
     private final EvictionShares.Part memory;
     private final LogDiskBudget.Part disk;
     private PeerNotices notices = PeerNotices.NONE;
+    /** Null for a plain state. */
+    private @Nullable ActivationComparisons comparisons;
 
     /** Takes a part of the node's memory and disk budgets until {@link #stop}. */
     public LogDriver(
@@ -46,10 +49,20 @@ public final class LogDriver {
         this.memory = budget.join(MemoryUse.LOGS, () -> host.toLog(new LogMessage.Wake()));
     }
 
+    /** Declares that the group holds entities. Called before the first message. */
+    public void holdEntities(ComparisonTurns turns, boolean acceptsMissingHashes) {
+        core.holdEntities(acceptsMissingHashes);
+        comparisons = new ActivationComparisons(turns, host);
+    }
+
     /** Handles one message. An exception means that the whole replica must stop. */
     public void receive(LogMessage message) {
         long now = host.nanos();
         perform(decide(message, now));
+        if (comparisons != null) {
+            comparisons.follow(core.comparison());
+            perform(core.retireFolded(now));
+        }
         if (message instanceof PurgeStep step && core.hasDroppedTo(step.index())) {
             host.toStore(step);
         }
@@ -71,6 +84,9 @@ public final class LogDriver {
     public void stop() {
         memory.leave();
         disk.leave();
+        if (comparisons != null) {
+            comparisons.follow(0);
+        }
     }
 
     /** The most frequent messages come first. */
@@ -173,6 +189,8 @@ public final class LogDriver {
             return core.members().described(m.from(), m.message());
         } else if (message instanceof LogMessage.DeletedAt m) {
             return core.members().deletedAt(m.index());
+        } else if (message instanceof LogMessage.Compared m) {
+            return core.compared(m.number(), m.result().hashes(), m.result().unanswered(), now);
         } else if (message instanceof LogMessage.ForeignNode m) {
             core.members().foreignNode(m.node(), m.group());
         } else if (message instanceof LogMessage.RequireDryRuns) {

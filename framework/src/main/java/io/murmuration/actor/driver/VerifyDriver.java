@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 public final class VerifyDriver {
     /** The most comparisons that one node runs for a group at a time. */
     public static final int RUNNING_MAX = 16;
+
+    /** A comparison without a caller ends after this many election timeouts in which no member hashes. */
+    static final long IDLE_TIMEOUTS = 120;
+
+    /** It also ends after this time, because a serializer may hang. */
+    private static final Duration DURATION_MAX = Duration.ofDays(1);
 
     /** The gateway. */
     public interface Host {
@@ -50,7 +57,10 @@ public final class VerifyDriver {
     }
 
     private record Running(
-            HashCollector core, long deadline, Consumer<String> progress, Consumer<HashCollector.Result> done) {}
+            HashCollector core,
+            BooleanSupplier overdue,
+            Consumer<String> progress,
+            Consumer<HashCollector.Result> done) {}
 
     private final String node;
     private final long tickNanos;
@@ -78,12 +88,35 @@ public final class VerifyDriver {
             long deadline,
             Consumer<String> progress,
             Consumer<HashCollector.Result> done) {
+        run(id, new Running(collector(id, contacts), () -> host.nanos() - deadline >= 0, progress, done));
+    }
+
+    /** Starts a comparison that takes as long as the members hash. It ends without a result unless it is awaited. */
+    public void startWhile(
+            UUID id, Collection<String> contacts, BooleanSupplier awaited, Consumer<HashCollector.Result> done) {
+        HashCollector core = collector(id, contacts);
+        core.adviseNoTimeout();
+        long deadline = host.nanos() + DURATION_MAX.toNanos();
+        BooleanSupplier overdue = () -> !awaited.getAsBoolean()
+                || core.idleTicks() >= IDLE_TIMEOUTS * HashCollector.TICKS_PER_TIMEOUT
+                || host.nanos() - deadline >= 0;
+        run(id, new Running(core, overdue, progress -> {}, result -> {
+            if (awaited.getAsBoolean()) {
+                done.accept(result);
+            }
+        }));
+    }
+
+    private HashCollector collector(UUID id, Collection<String> contacts) {
         UUID group = host.groupId();
         Peer self = new Peer(node, id);
-        HashCollector core = new HashCollector(
+        return new HashCollector(
                 id, contacts, tickNanos, (to, body) -> host.toGateway(to, new Wire(group, self, body)));
-        running.put(id, new Running(core, deadline, progress, done));
-        core.start();
+    }
+
+    private void run(UUID id, Running comparison) {
+        running.put(id, comparison);
+        comparison.core().start();
         tickLater();
     }
 
@@ -91,7 +124,7 @@ public final class VerifyDriver {
         ticks = false;
         for (Map.Entry<UUID, Running> each : List.copyOf(running.entrySet())) {
             Running comparison = each.getValue();
-            boolean overdue = host.nanos() - comparison.deadline() >= 0;
+            boolean overdue = comparison.overdue().getAsBoolean();
             if (!overdue) {
                 comparison.core().tick();
                 comparison.progress().accept(comparison.core().progress());

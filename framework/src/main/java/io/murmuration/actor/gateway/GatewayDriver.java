@@ -259,6 +259,8 @@ public final class GatewayDriver implements ClientDriver.Host {
             onAskPending(ask);
         } else if (message instanceof SnapshotsMessage.Waiter waiter) {
             onSnapshotWaiter(waiter);
+        } else if (message instanceof GatewayMessage.CompareStates request) {
+            verifier.start(request);
         } else if (message instanceof GatewayMessage.Reseed) {
             host.toGroup(new GroupMessage.Reseed());
         } else if (message instanceof GatewayMessage.ToGroup passed) {

@@ -84,16 +84,28 @@ final class GatewayVerifier implements VerifyDriver.Host {
                                     + ", which is the limit. Retry when one has ended.",
                             settings.electionTimeout()));
         } else {
-            Set<String> contacts = new TreeSet<>(members);
-            contacts.add(settings.node());
             callers.add(caller);
-            driver.start(new UUID(random.nextLong(), random.nextLong()), contacts, deadline, progress, result -> {
+            driver.start(newId(), contacts(), deadline, progress, result -> {
                 callers.remove(caller);
                 StateComparison comparison =
                         new StateComparison(group, result.index(), result.hashes(), result.unanswered());
                 completions.decided(caller, claim -> claim.complete(comparison));
             });
         }
+    }
+
+    void start(GatewayMessage.CompareStates request) {
+        driver.startWhile(newId(), contacts(), request.awaited(), request.done());
+    }
+
+    private UUID newId() {
+        return new UUID(random.nextLong(), random.nextLong());
+    }
+
+    private Set<String> contacts() {
+        Set<String> contacts = new TreeSet<>(members);
+        contacts.add(settings.node());
+        return contacts;
     }
 
     /** Returns whether the message belongs to a comparison. */

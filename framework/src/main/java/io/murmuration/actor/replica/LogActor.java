@@ -71,8 +71,12 @@ public final class LogActor {
                             System::nanoTime,
                             delay -> timers.startSingleTimer(new LogMessage.Wake(), delay));
                     lean.recorder().commitRecovered(core.commit());
-                    return running(
-                            new LogDriver(lean.replica(), core, lean.memory(), disk, host), core, lean.recorder());
+                    LogDriver driver = new LogDriver(lean.replica(), core, lean.memory(), disk, host);
+                    if (options.entities()) {
+                        NodeTables tables = NodeTables.of(actor.getSystem());
+                        driver.holdEntities(tables.comparisons(), tables.acceptsMissingHashes(lean.group()));
+                    }
+                    return running(driver, core, lean.recorder());
                 })
                 .onAnyMessage(early -> Behaviors.same())
                 .build()));

@@ -2,6 +2,7 @@ package io.murmuration.actor.replica;
 
 import com.typesafe.config.Config;
 import io.murmuration.GroupSettings;
+import io.murmuration.actor.driver.ComparisonTurns;
 import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.memory.MemoryExtension;
 import io.murmuration.actor.memory.MemoryUse;
@@ -9,6 +10,7 @@ import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.TableDirectory;
 import io.murmuration.actor.table.TableEngine;
 import io.murmuration.actor.table.TableFiles;
+import io.murmuration.core.log.FoldedEntries;
 import io.murmuration.persistence.MurmurationStorage;
 import io.murmuration.persistence.directory.TableFolder;
 import java.io.IOException;
@@ -49,6 +51,8 @@ public final class NodeTables implements Extension {
     private final long engineBytes;
     private final long keyBytes;
     private final EntityScans scans = new EntityScans();
+    private final ComparisonTurns comparisons = new ComparisonTurns();
+    private final List<String> hashOverrides;
 
     /** The files of each group's latest run. Guarded by itself. */
     private final Map<String, TableDirectory> directories = new HashMap<>();
@@ -59,6 +63,7 @@ public final class NodeTables implements Extension {
     private NodeTables(ActorSystem<?> system) {
         config = system.settings().config();
         classes = system.dynamicAccess().classLoader();
+        hashOverrides = config.getStringList(FoldedEntries.OVERRIDE);
         String storage = config.getString(STORAGE);
         long bytes = memoryBytes(config.getBytes(MEMORY), Runtime.getRuntime().maxMemory());
         if (!storage.equals("heap") && !storage.equals("disk")) {
@@ -126,6 +131,17 @@ public final class NodeTables implements Extension {
     /** The heap for unwritten changes, or null if tables are in the heap. */
     public @Nullable ChangesBudget changes() {
         return changes;
+    }
+
+    ComparisonTurns comparisons() {
+        return comparisons;
+    }
+
+    boolean acceptsMissingHashes(String group) {
+        return hashOverrides.stream()
+                .anyMatch(name -> name.endsWith("*")
+                        ? group.startsWith(name.substring(0, name.length() - 1))
+                        : group.equals(name));
     }
 
     EntityScans scans() {

@@ -421,6 +421,9 @@ public final class Explainer {
             }
         }
         report(Kind.SETTINGS_DIFFER, leading.settingsDiffer());
+        if (leading.unverified() != null) {
+            group(Kind.UPGRADE_PENDING, leading.unverified());
+        }
         if (leading.change() != null) {
             group(Kind.MEMBERS_CHANGING, leading.change());
         }
@@ -499,6 +502,7 @@ public final class Explainer {
         return leading == null
                 ? ""
                 : waitsFor("feature level", leading.holdingBack())
+                        + (leading.compares() ? " The next feature level waits for a comparison of the states." : "")
                         + waitsFor("machine version", leading.holdingVersionBack());
     }
 

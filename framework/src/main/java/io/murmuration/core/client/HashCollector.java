@@ -58,6 +58,8 @@ public final class HashCollector {
     private long base;
     private long margin;
     private int ticks;
+    private long idleTicks;
+    private String retry = " Retry with a longer timeout.";
     /** How many ticks the group may take to reach the index. */
     private int reachTicks = REACH_TICKS_MIN;
     /** The earlier attempt with the most hashes. */
@@ -105,6 +107,16 @@ public final class HashCollector {
         this.members = List.copyOf(contacts);
     }
 
+    /** Words the reasons for a comparison whose timeout an operator cannot choose. */
+    public void adviseNoTimeout() {
+        retry = "";
+    }
+
+    /** {@return for how many ticks no member has been hashing a table} */
+    public long idleTicks() {
+        return idleTicks;
+    }
+
     /** Sends the first requests. */
     public void start() {
         members.forEach(this::meet);
@@ -112,6 +124,7 @@ public final class HashCollector {
 
     /** Repeats the requests, and chooses another index if the group does not reach this one. */
     public void tick() {
+        idleTicks = progress().isEmpty() ? idleTicks + 1 : 0;
         ticks++;
         nodes.values().forEach(node -> node.silentTicks++);
         Node front = front();
@@ -273,12 +286,11 @@ public final class HashCollector {
         if (!node.speaks || node.isAbsent()) {
             return "It did not answer. Check that the node is running, is reachable and has started the group.";
         }
-        String retry = " Retry with a longer timeout.";
         return switch (report == null ? Stage.FORWARDED : report.stage()) {
             case FORWARDED -> "Its state machine did not answer in time. Check it for a slow or blocked fold." + retry;
             case NO_STATE ->
                 "It has no state, and waits for a snapshot from another member. Check its log for a snapshot that"
-                        + " it cannot read, or retry with a longer timeout.";
+                        + " it cannot read." + retry;
             case BEHIND ->
                 attempt == 0
                         ? "The timeout ended before an index was chosen." + retry

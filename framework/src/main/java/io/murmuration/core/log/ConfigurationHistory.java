@@ -54,6 +54,16 @@ final class ConfigurationHistory {
         return history.get(last).members();
     }
 
+    /** The index of the entry that activates a feature level, or 0 unless there is one after the base. */
+    long activationOf(int level) {
+        for (int at = 0; at < history.size(); at++) {
+            if (history.get(at).members().featureLevel() >= level) {
+                return at == 0 ? 0 : history.get(at).index();
+            }
+        }
+        return 0;
+    }
+
     /** Moves the base up to this index. */
     void dropTo(long index) {
         Members members = at(index);

@@ -18,7 +18,8 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Announcements only start the attempt: a member may have been stopped and rolled back since it sent one. The leader
  * then asks all members, and appends the activation only if all of them confirm within one election timeout. The
- * activation is a configuration entry, so it never overlaps with a membership change.
+ * activation is a configuration entry, so it never overlaps with a membership change. A {@link StateGate} may hold the
+ * level back.
  */
 final class FeatureActivation {
 
@@ -38,6 +39,7 @@ final class FeatureActivation {
     private final BooleanSupplier mayAppend;
     private final MembershipCoordinator.Appender appender;
     private final Support allowed;
+    private final StateGate gate;
     private final long announcedBy;
     private final Map<Peer, Support> announced = new HashMap<>();
     private final Map<Peer, Support> confirmed = new HashMap<>();
@@ -54,6 +56,7 @@ final class FeatureActivation {
         this.term = term;
         this.mayAppend = mayAppend;
         this.appender = appender;
+        this.gate = new StateGate(state);
         this.allowed = Support.of(state.settings().capabilities());
         this.announcedBy = now + ANNOUNCE_TIMEOUTS * state.settings().timeoutNanos();
     }
@@ -80,6 +83,16 @@ final class FeatureActivation {
                     : announced.getOrDefault(peer, Support.NONE).machineVersion();
             announced(peer, new Support(support.featureLevel(), version), now);
         }
+    }
+
+    StateGate gate() {
+        return gate;
+    }
+
+    void compared(Map<String, String> hashes, Map<String, String> reasons, long now) {
+        gate.compared(hashes, reasons, now);
+        blockedAt = NOT_BLOCKED;
+        step(now);
     }
 
     /** Called before a configuration is appended, because a node that is added again may have been upgraded. */
@@ -113,13 +126,16 @@ final class FeatureActivation {
     /** Called when something was committed or announced, and at {@link #wakeAt}. */
     void step(long now) {
         Members members = state.members();
+        if (gate.step(now)) {
+            blockedAt = NOT_BLOCKED;
+        }
         if (!allowed.raises(members) || blockedAt == state.membersIndex()) {
             return;
         }
         if (Deadline.due(roundEnds, now)) {
             endIncompleteRound();
         }
-        if (!lowest(announced, Support.NONE).raises(members)) {
+        if (!gate.toConfirm(lowest(announced, Support.NONE)).raises(members)) {
             roundEnds = Deadline.NEVER;
             blockedAt = state.membersIndex();
             return;
@@ -130,7 +146,12 @@ final class FeatureActivation {
         Support common = lowest(confirmed, Support.NONE);
         if (common.raises(members) && mayAppend.getAsBoolean()) {
             roundEnds = Deadline.NEVER;
-            appender.append(common.activatedIn(members), now);
+            Support admitted = gate.admitted(common);
+            if (admitted.raises(members)) {
+                appender.append(admitted.activatedIn(members), now);
+            } else {
+                gate.confirmed();
+            }
         }
     }
 
@@ -161,7 +182,7 @@ final class FeatureActivation {
     }
 
     long wakeAt() {
-        return roundEnds;
+        return Deadline.earlier(roundEnds, gate.wakeAt());
     }
 
     private void beginRound(long now) {

@@ -305,7 +305,7 @@ final class Follower {
             typesAt = now
                     + (pending ? PENDING_LEVEL_TIMEOUTS : TYPES_TIMEOUTS)
                             * state.settings().timeoutNanos();
-            send(node, new LogRpc.TypesKnown(term, 0, state.announcement()));
+            send(node, new LogRpc.TypesKnown(term, state.folded().stamp(now), state.announcement()));
         }
     }
 

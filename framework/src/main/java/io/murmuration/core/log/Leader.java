@@ -145,6 +145,10 @@ final class Leader {
         return coordinator.isIdle() && !transfer.holdsBack();
     }
 
+    FeatureActivation activation() {
+        return activation;
+    }
+
     long term() {
         return term;
     }
@@ -440,6 +444,7 @@ final class Leader {
             versions.onAnnouncement(from, announcement.names());
             activation.announced(from, new Support(announcement.featureLevel(), announcement.machineVersion()), now);
             settings.announced(from, announcement.settings());
+            activation.gate().announced(from, known.sequence(), now);
         } else if (message instanceof LogRpc.LineageWanted) {
             replication.lineageWanted(from, now);
         } else if (message instanceof LogRpc.LevelConfirmed confirmed) {
@@ -537,6 +542,8 @@ final class Leader {
                 LogView.followers(replication, now),
                 activation.heldBackBy(now),
                 activation.versionHeldBackBy(now),
+                activation.gate().comparison() != 0,
+                activation.gate().problem(),
                 settings.notices());
     }
 

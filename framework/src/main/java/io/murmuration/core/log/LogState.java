@@ -27,6 +27,7 @@ final class LogState {
     private final ConfigurationHistory members;
     private final ApplyWindow applyWindow = new ApplyWindow();
     private final CompactedPrefix prefix;
+    private final FoldedEntries folded;
     private final Members founded;
     private final Set<String> announcement;
     private final StartupCatchUp startup = new StartupCatchUp();
@@ -59,6 +60,7 @@ final class LogState {
         this.forks = new ForkCheck(this, recovered.metadata().lineage());
         this.metadata = new MetadataWrites(this, recovered);
         this.prefix = new CompactedPrefix(this, recovered.group());
+        this.folded = new FoldedEntries(this, members);
         this.mayStand = standing();
         this.wasMember = mayStand || members.named(self);
     }
@@ -111,6 +113,10 @@ final class LogState {
 
     CompactedPrefix prefix() {
         return prefix;
+    }
+
+    FoldedEntries folded() {
+        return folded;
     }
 
     StartupCatchUp startup() {
@@ -300,6 +306,7 @@ final class LogState {
             throw new InvariantViolation("The Machine starts at " + index + ", but the log holds the entries after "
                     + tail.base() + ", up to " + tail.last() + ".");
         }
+        folded.machineReady();
         applyWindow.machineReady(index);
         commitTo(Math.max(commit, index));
     }

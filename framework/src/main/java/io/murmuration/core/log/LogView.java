@@ -81,6 +81,8 @@ public record LogView(
      * @param refused the time since the last overload refusal, in nanoseconds; negative if there was none
      * @param holdingBack the members that do not allow the next feature level, or have not announced it
      * @param holdingVersionBack the members that do not allow a machine version that another member implements
+     * @param compares whether the next feature level waits for a comparison of the members' states
+     * @param unverified why the last such comparison holds that level back, or null
      * @param settingsDiffer the members whose timing settings differ from the leader's
      */
     public record Leading(
@@ -91,6 +93,8 @@ public record LogView(
             List<FollowerView> followers,
             List<String> holdingBack,
             List<String> holdingVersionBack,
+            boolean compares,
+            @Nullable String unverified,
             List<Notice> settingsDiffer) {
 
         /** Copies the lists. */

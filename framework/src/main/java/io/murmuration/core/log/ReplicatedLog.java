@@ -24,6 +24,7 @@ import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.time.LinkWindows;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -262,6 +263,30 @@ public final class ReplicatedLog {
         state.prefix().stateless();
     }
 
+    /** Declares that the group holds entities. From then on, {@link #retireFolded} must follow each message. */
+    public void holdEntities(boolean acceptsMissingHashes) {
+        state.folded().ofEntities(acceptsMissingHashes);
+    }
+
+    /** Replaces the {@link FoldedEntries} with a snapshot, once that is due. */
+    public List<Effect> retireFolded(long now) {
+        state.folded().retire(now);
+        return state.takeEffects();
+    }
+
+    /** {@return the number of the comparison of states that an activation waits for, or 0} */
+    public long comparison() {
+        return leader == null ? 0 : leader.activation().gate().comparison();
+    }
+
+    /** Handles the end of a {@link #comparison}, with each node's hash or the reason why it has none. */
+    public List<Effect> compared(long number, Map<String, String> hashes, Map<String, String> reasons, long now) {
+        if (leader != null && number == comparison()) {
+            leader.activation().compared(hashes, reasons, now);
+        }
+        return state.takeEffects();
+    }
+
     /** Shares the windows for catch-up with the node's other groups. Called before the first message. */
     public void shareLinks(LinkWindows links) {
         state.links(links);
@@ -412,6 +437,7 @@ public final class ReplicatedLog {
         long at = Deadline.earlier(
                 state.durability().writeDeadline(), state.metadata().wakeAt());
         at = Deadline.earlier(at, state.reads().wakeAt());
+        at = Deadline.earlier(at, state.folded().wakeAt());
         return leader == null ? at : Deadline.earlier(at, leader.wakeAt());
     }
 

@@ -99,7 +99,7 @@ public sealed interface LogRpc extends Rpc {
      * it arrives, the leader assumes that the follower knows all types.
      *
      * @param term the follower's term
-     * @param sequence 0: it answers no message
+     * @param sequence 0, or while members must compare their states, a number that changes when the follower loads one
      * @param types their manifests and parts, and the feature level and machine version that the follower allows
      */
     record TypesKnown(long term, long sequence, Set<String> types) implements LogRpc {

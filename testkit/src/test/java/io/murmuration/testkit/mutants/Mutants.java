@@ -55,6 +55,7 @@ final class Mutants {
         all.addAll(DepartureMutants.gone());
         all.addAll(UpgradeMutants.activation());
         all.addAll(UpgradeMutants.pausing());
+        all.addAll(ActivationMutants.all());
         all.addAll(VersionMutants.activation());
         all.addAll(IncidentMutants.forks());
         all.addAll(IncidentMutants.groups());

@@ -22,6 +22,11 @@ public final class Remedy {
         return named(command(words), group);
     }
 
+    /** {@return the assignment of a setting that lists the group} */
+    public static String listing(String key) {
+        return key + " = [\"" + GROUP + "\"]";
+    }
+
     /** {@return the quoted command that discards an effect} */
     public static String discardEffect(Object id) {
         return command("effects discard " + id + " --confirm " + GROUP);

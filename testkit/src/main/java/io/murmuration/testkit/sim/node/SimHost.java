@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.node;
 
+import io.murmuration.actor.driver.ComparisonTurns;
 import io.murmuration.actor.driver.EntityScans;
 import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.driver.LogDiskBudget;
@@ -31,6 +32,7 @@ public final class SimHost {
     private @Nullable EvictionShares memory;
     private @Nullable MemoryChecker memoryChecker;
     private EntityScans scans = new EntityScans();
+    private ComparisonTurns comparisons = new ComparisonTurns();
     private LinkWindows linkWindows = new LinkWindows();
     private boolean up;
     private long process;
@@ -55,6 +57,7 @@ public final class SimHost {
     public void start() {
         up = true;
         process++;
+        comparisons = new ComparisonTurns();
         scans = new EntityScans();
         SimNode first = nodes.get(0);
         linkWindows = new LinkWindows();
@@ -100,6 +103,10 @@ public final class SimHost {
 
     MemoryChecker memoryChecker() {
         return Objects.requireNonNull(memoryChecker);
+    }
+
+    ComparisonTurns comparisons() {
+        return comparisons;
     }
 
     EntityScans scans() {

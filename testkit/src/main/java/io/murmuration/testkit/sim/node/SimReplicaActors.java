@@ -245,6 +245,9 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
     }
 
     void start() {
+        if (machine.blueprint().machine().options().entities()) {
+            logDriver.holdEntities(node.host().comparisons(), false);
+        }
         firstMessages.forEach((actor, message) -> node.post(ActorKind.GROUP, actor, message));
     }
 

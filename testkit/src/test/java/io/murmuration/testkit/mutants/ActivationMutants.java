@@ -1,0 +1,22 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in the change from folding on every replica to logged results. */
+final class ActivationMutants {
+
+    private static final String TOPIC = "feature levels";
+    private static final String SCENARIOS = "io.murmuration.testkit.sim.scenario.ActivationScenariosTest#";
+
+    private ActivationMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("activates although members differ", TOPIC, "a diverged leader overwrites the others' values")
+                        .patch("core/log/StateGate.java", "Set.copyOf(hashes.values()).size() > 1", "false")
+                        .caughtByUnitTest(SCENARIOS + "membersThatDifferServeAtTheOldLevelUntilAReseed"),
+                Mutant.of("keeps folded entries for followers", TOPIC, "a later release folds them differently")
+                        .patch("core/log/FoldedEntries.java", "state.prefix().trim(activation, 0, now);", "")
+                        .caughtByUnitTest(SCENARIOS + "aLaggingMemberGetsASnapshotInsteadOfOlderEntries"));
+    }
+}
