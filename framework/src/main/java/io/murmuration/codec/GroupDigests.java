@@ -8,6 +8,7 @@ import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.spi.Relayed;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,16 @@ public final class GroupDigests implements ValueDigests {
     /** The digests for a codec from {@link GroupCodec#forGroup}; null for any other. */
     public static @Nullable ValueDigests of(@Nullable Codec codec) {
         return codec instanceof GroupCodec group ? new GroupDigests(group.valueForms()) : null;
+    }
+
+    /** The classes that are hashed in the values of a form. */
+    public static Set<Class<?>> classesOf(Form form) {
+        return ((ValueForms.Form) form).classes();
+    }
+
+    /** Whether a value has the declared type of a form. */
+    public static boolean admits(Form form, Object value) {
+        return ((ValueForms.Form) form).declared().isTypeOrSuperTypeOf(value.getClass());
     }
 
     @Override

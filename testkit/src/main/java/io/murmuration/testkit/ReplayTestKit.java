@@ -40,7 +40,8 @@ public final class ReplayTestKit {
     public record Result(long commands, boolean typesChanged) {}
 
     /**
-     * Replays the entries after a group's newest snapshot.
+     * Replays the entries after a group's newest snapshot. If the log has a command's result, the command is folded on
+     * the logged state, and only the final values, the reply and the net actions are compared.
      *
      * @param dataDirectory the data directory of a stopped node, or a copy of it; it is not modified
      * @param group the group as this build defines it
@@ -139,6 +140,9 @@ public final class ReplayTestKit {
         RuntimeException failure = replay.failure();
         if (failure != null) {
             throw new AssertionError("This build cannot replay " + what + ". " + failure.getMessage(), failure);
+        }
+        if (!replay.differences().isEmpty()) {
+            throw new AssertionError("This build changes the behavior of " + what + ". " + replay.whatDiffers());
         }
         if (replay.commands() == 0) {
             throw new AssertionError(replay.whyEmpty(what));

@@ -113,6 +113,9 @@ public final class CheckReleaseCommand implements Callable<Integer> {
         } else if (replayed.typesChanged()) {
             report.skipped("The replay did not compare the values whose types have changed.");
         }
+        if (!replayed.differences().isEmpty()) {
+            report.add(Verdict.STEP, replayed.whatDiffers());
+        }
     }
 
     private int print(ReleaseReport report) {

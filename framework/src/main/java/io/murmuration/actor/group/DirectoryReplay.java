@@ -5,12 +5,12 @@ import com.typesafe.config.ConfigFactory;
 import io.murmuration.Group;
 import io.murmuration.codec.GroupCodec;
 import io.murmuration.codec.SerializationSettings;
-import io.murmuration.core.apply.ResultTracker;
 import io.murmuration.core.model.Codec;
 import io.murmuration.persistence.JournalInspection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.BootstrapSetup;
@@ -23,12 +23,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param found whether the directory has a replica of any of them
  * @param commands how many folds were compared
- * @param failure why a replica would not start, or null
+ * @param differences where this build would not give a logged result, once for each type of command
+ * @param failure why a replica would not start or cannot read its data, or null
  */
 public record DirectoryReplay(
         boolean found,
         long commands,
         boolean typesChanged,
+        List<String> differences,
         @Nullable RuntimeException failure) {
 
     private static final String OVERRIDES = """
@@ -76,20 +78,30 @@ public record DirectoryReplay(
         boolean found = false;
         long commands = 0;
         boolean typesChanged = false;
+        Map<String, String> differences = new LinkedHashMap<>();
         for (Group<?> group : groups) {
-            ResultTracker results;
+            OfflineReplay.Checks checks;
             try {
-                results = OfflineReplay.run(system, group, codec);
+                checks = OfflineReplay.run(system, group, codec);
             } catch (RuntimeException failure) {
-                return new DirectoryReplay(true, commands, typesChanged, failure);
+                return new DirectoryReplay(true, commands, typesChanged, List.of(), failure);
             }
-            if (results != null) {
+            if (checks != null) {
                 found = true;
-                commands += results.compared();
-                typesChanged |= results.typesChanged();
+                commands += checks.digests().compared() + checks.logged().compared();
+                typesChanged |=
+                        checks.digests().typesChanged() || checks.logged().typesChanged();
+                checks.logged().differences().forEach(differences::putIfAbsent);
             }
         }
-        return new DirectoryReplay(found, commands, typesChanged, null);
+        return new DirectoryReplay(found, commands, typesChanged, List.copyOf(differences.values()), null);
+    }
+
+    /** Lists the differences, and says what they mean for a deployment. */
+    public String whatDiffers() {
+        return String.join(" ", differences) + " Replicas keep the logged results, so only new commands are affected."
+                + " Check that you intend this change. If no command may get the old behavior after the first one has"
+                + " got the new, make the change under a new machine version.";
     }
 
     /** Says why no command was compared, and what to do. */

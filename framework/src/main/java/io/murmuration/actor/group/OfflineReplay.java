@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Recovers a stored replica with the production actors and checks its replay, without starting it: it joins no cluster,
  * fires no timer and delivers no effect. Opening the storage modifies it, so the system must run on a copy.
  */
-public final class OfflineReplay {
+final class OfflineReplay {
     private static final long PAGE_BYTES = 512 << 10;
 
     private final ActorSystem<?> system;
@@ -55,6 +55,9 @@ public final class OfflineReplay {
 
     /** The answer to the one read in flight, or why none will come. */
     private final BlockingQueue<StoreMessage.EntriesRead> pages = new LinkedBlockingQueue<>();
+
+    /** An entry either is folded by every replica and has digests, or has a logged result. */
+    record Checks(ResultTracker digests, ResultComparison logged) {}
 
     private record Loaded(
             ActorRef<StoreMessage> store,
@@ -72,10 +75,10 @@ public final class OfflineReplay {
     /**
      * Replays the committed entries after the newest snapshot, on the calling thread.
      *
-     * @return the finished check, or null if the node holds no replica of the group
+     * @return the finished checks, or null if the node holds no replica of the group
      * @throws RuntimeException if the replica would not start, with the reason as its message
      */
-    public static @Nullable ResultTracker run(ActorSystem<?> system, Group<?> group, Codec codec) {
+    static @Nullable Checks run(ActorSystem<?> system, Group<?> group, Codec codec) {
         OfflineReplay replay = new OfflineReplay(system, group, codec);
         ActorRef<GroupMessage> reader = system.systemActorOf(
                 Behaviors.setup(replay::readJournal), "replay-" + UUID.randomUUID(), Props.empty());
@@ -90,7 +93,7 @@ public final class OfflineReplay {
         }
     }
 
-    private ResultTracker replay(Loaded found) {
+    private Checks replay(Loaded found) {
         if (found.stored() instanceof SnapshotsMessage.Unreadable unreadable) {
             throw new IllegalStateException(unreadable.why());
         }
@@ -103,13 +106,17 @@ public final class OfflineReplay {
         Machine<?> core = state.machine(found.replica(), group.machine(), codec, found.tables());
         RecoveredState.checkReplay(core, journal, settings, system.settings().config());
         ResultTracker results = Objects.requireNonNull(core.appliedState().results());
+        ResultComparison logged = new ResultComparison(core.appliedState());
         long next = core.applied().index() + 1;
         while (next <= journal.commit()) {
             List<Entry> page = read(found.store(), next, journal.commit());
-            page.forEach(results::replay);
+            for (Entry entry : page) {
+                logged.compare(entry);
+                results.replay(entry);
+            }
             next += page.size();
         }
-        return results;
+        return new Checks(results, logged);
     }
 
     /** Reads the first entries of a range, because all of them may not fit into the heap. */
