@@ -43,6 +43,9 @@ record JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) implement
     private void put(ObjectNode line, Payload payload) {
         if (payload instanceof Payload.Proposed proposed) {
             putProposed(line, proposed);
+        } else if (payload instanceof Payload.Evaluated evaluated) {
+            put(line, evaluated.original());
+            line.put("resultBytes", evaluated.result().length);
         } else if (payload instanceof Payload.Tick) {
             line.put("type", "tick");
         } else if (payload instanceof Payload.Resume resume) {

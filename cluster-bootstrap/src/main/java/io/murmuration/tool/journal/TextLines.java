@@ -40,6 +40,9 @@ record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.S
                             ? words(proposed.command())
                             : "key " + Printable.quoted(keyed.key()) + "  " + words(keyed.command()));
         }
+        if (payload instanceof Payload.Evaluated evaluated) {
+            return words(evaluated.original()) + "  result " + evaluated.result().length + " bytes";
+        }
         if (payload instanceof Payload.Tick) {
             return "tick";
         }

@@ -17,6 +17,7 @@ final class EntryLinesTest {
     private static final List<Payload> PAYLOADS = List.of(
             new Payload.SchemaChanged("DESCRIBE  1\ndropped\tnotes"),
             new Payload.SchemaChanged("BUILD notes.text "),
+            new Payload.Evaluated(new Payload.Resume("a"), new byte[3]),
             new Payload.Resume("a\nb"),
             new Payload.Held(new Payload.Resume("a"), new ManagedState.Parked("b")),
             new Payload.Held(new Payload.Tick(), new ManagedState.SetAside("no\u009bfold")),
@@ -41,6 +42,7 @@ final class EntryLinesTest {
                 .containsExactly(
                         "schema  describe  1; dropped notes",
                         "schema  build  notes.text",
+                        "resume  key \"a\"  result 3 bytes",
                         "resume  key \"a\\u000ab\"",
                         "parked  resume  key \"a\"  waits for \"b\"",
                         "set-aside  tick  no\\u009bfold",
@@ -50,6 +52,7 @@ final class EntryLinesTest {
                 .containsExactly(
                         "'type':'schema','step':'describe','target':'','detail':'1\\ndropped\\tnotes'}",
                         "'type':'schema','step':'build','target':'notes.text','detail':''}",
+                        "'type':'resume','key':'a','resultBytes':3}",
                         "'type':'resume','key':'a\\nb'}",
                         "'type':'parked','waitsFor':'b','original':{'type':'resume','key':'a'}}",
                         "'type':'set-aside','why':'no\\u009bfold','original':{'type':'tick'}}",
