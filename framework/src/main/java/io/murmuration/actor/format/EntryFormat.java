@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The binary format of log entries, the same on the wire and on disk. A command stays as its client encoded it. In a
  * batch of commands from one Gateway, only the first stores its index, term, time and session fields; the others derive
- * theirs from it.
+ * theirs from it, and have a result if it has one.
  */
 final class EntryFormat {
     /** Written in place of the index, which is never 0: the entry is the next command of the same batch. */
@@ -37,9 +37,14 @@ final class EntryFormat {
         out.number(entries.size());
         Entry before = null;
         for (Entry entry : entries) {
-            if (before != null && entry.payload() instanceof Payload.Proposed proposed && follows(before, entry)) {
+            if (before != null
+                    && entry.payload().unevaluated() instanceof Payload.Proposed proposed
+                    && follows(before, entry)) {
                 out.number(FOLLOWS);
                 ModelFormat.write(out, proposed.command());
+                if (entry.payload() instanceof Payload.Evaluated evaluated) {
+                    out.bytes(evaluated.result());
+                }
             } else {
                 write(out, entry);
             }
@@ -110,8 +115,9 @@ final class EntryFormat {
     }
 
     private static boolean follows(Entry before, Entry entry) {
-        return before.payload() instanceof Payload.Proposed last
-                && entry.payload() instanceof Payload.Proposed next
+        return before.payload().unevaluated() instanceof Payload.Proposed last
+                && entry.payload().unevaluated() instanceof Payload.Proposed next
+                && before.payload().getClass() == entry.payload().getClass()
                 && entry.index() == before.index() + 1
                 && entry.term() == before.term()
                 && entry.timeMillis() == before.timeMillis()
@@ -121,13 +127,15 @@ final class EntryFormat {
     }
 
     private static Entry following(@Nullable Entry before, BinaryInput in) {
-        if (before == null || !(before.payload() instanceof Payload.Proposed last)) {
+        if (before == null || !(before.payload().unevaluated() instanceof Payload.Proposed last)) {
             throw new MalformedException("An entry claims to follow a command, but no command precedes it.");
         }
+        Payload next =
+                new Payload.Proposed(last.session(), last.sequence() + 1, last.lowest(), ModelFormat.encoded(in));
         return new Entry(
                 new EntryId(before.index() + 1, before.term()),
                 before.timeMillis(),
-                new Payload.Proposed(last.session(), last.sequence() + 1, last.lowest(), ModelFormat.encoded(in)));
+                before.payload() instanceof Payload.Evaluated ? new Payload.Evaluated(next, in.bytes()) : next);
     }
 
     private static void write(BinaryOutput out, Entry entry) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores consecutive entries as bytes in a few large arrays. Entries kept for followers are rarely read, and as objects
@@ -30,8 +31,10 @@ final class PackedEntries {
     private static final int SPARE_BYTES = 32 << 10;
     /** Entries that are kept as objects fill no chunk, so it would otherwise never be freed. */
     private static final int ENTRIES_MAX = 1 << 15;
-    /** Time, session, sequence number, lowest, serializer, manifest. */
-    private static final int HEADER_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES;
+    /** Time, session, sequence number, lowest, serializer, manifest, length of the result. */
+    private static final int HEADER_BYTES = 4 * Long.BYTES + 3 * Integer.BYTES;
+
+    private static final int NO_RESULT = -1;
 
     /** In order; only the first may begin with entries that were dropped. */
     private final ArrayList<Chunk> chunks = new ArrayList<>();
@@ -119,7 +122,7 @@ final class PackedEntries {
             count++;
         }
 
-        void put(Entry entry, Payload.Proposed command) {
+        void put(Entry entry, Payload.Proposed command, byte @Nullable [] result) {
             Encoded encoded = command.command();
             content.putLong(entry.timeMillis())
                     .putLong(command.session())
@@ -127,20 +130,29 @@ final class PackedEntries {
                     .putLong(command.lowest())
                     .putInt(encoded.serializer())
                     .putInt(number(encoded.manifest()))
+                    .putInt(result == null ? NO_RESULT : result.length)
                     .put(encoded.bytes());
+            if (result != null) {
+                content.put(result);
+            }
         }
 
         Entry get(EntryId id, int place) {
             int at = end(place - 1);
+            int resultBytes = content.getInt(at + HEADER_BYTES - Integer.BYTES);
+            int commandEnd = ends[place] - Math.max(0, resultBytes);
             Encoded command = new Encoded(
                     content.getInt(at + 4 * Long.BYTES),
                     manifests.get(content.getInt(at + 4 * Long.BYTES + Integer.BYTES)),
-                    Arrays.copyOfRange(content.array(), at + HEADER_BYTES, ends[place]));
-            Payload.Proposed payload = new Payload.Proposed(
+                    Arrays.copyOfRange(content.array(), at + HEADER_BYTES, commandEnd));
+            Payload payload = new Payload.Proposed(
                     content.getLong(at + Long.BYTES),
                     content.getLong(at + 2 * Long.BYTES),
                     content.getLong(at + 3 * Long.BYTES),
                     command);
+            if (resultBytes != NO_RESULT) {
+                payload = new Payload.Evaluated(payload, Arrays.copyOfRange(content.array(), commandEnd, ends[place]));
+            }
             return new Entry(id, content.getLong(at), payload);
         }
 
@@ -172,16 +184,18 @@ final class PackedEntries {
 
     /** Appends an entry, which must have the next index. */
     void add(Entry entry) {
-        Payload.Proposed command = entry.payload() instanceof Payload.Proposed proposed
-                        && proposed.command().bytes().length < Entry.SHARED_BYTES_MIN
+        byte[] result = entry.payload() instanceof Payload.Evaluated evaluated ? evaluated.result() : null;
+        int resultBytes = result == null ? 0 : result.length;
+        Payload.Proposed command = entry.payload().unevaluated() instanceof Payload.Proposed proposed
+                        && proposed.command().bytes().length + resultBytes < Entry.SHARED_BYTES_MIN
                 ? proposed
                 : null;
-        int needed = command == null ? 0 : HEADER_BYTES + command.command().bytes().length;
+        int needed = command == null ? 0 : HEADER_BYTES + command.command().bytes().length + resultBytes;
         Chunk chunk = chunkFor(needed);
         if (command == null) {
             others.put(next, entry);
         } else {
-            chunk.put(entry, command);
+            chunk.put(entry, command, result);
         }
         int size = entry.size();
         chunk.add(size);

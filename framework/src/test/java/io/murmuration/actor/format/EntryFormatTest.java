@@ -25,6 +25,21 @@ class EntryFormatTest {
     }
 
     @Test
+    void aResultAddsOnlyItsLengthToTheOverhead() {
+        List<Entry> bare = List.of(FIRST, entry(1_001, 3, 5_000, 7, 301, 299));
+        List<Entry> both = bare.stream()
+                .map(entry -> new Entry(
+                        entry.id(), entry.timeMillis(), new Payload.Evaluated(entry.payload(), new byte[] {8, 9})))
+                .toList();
+
+        assertThat(written(both).remaining() - written(both.subList(0, 1)).remaining())
+                .isEqualTo(5 + COMMAND.bytes().length + 2);
+        for (List<Entry> batch : List.of(both, List.of(FIRST, both.get(1)), List.of(both.get(0), bare.get(1)))) {
+            assertThat(EntryFormat.entries(new BinaryInput(written(batch)))).isEqualTo(batch);
+        }
+    }
+
+    @Test
     void anEntryThatDiffersInAnyNumberKeepsIt() {
         for (int number = 0; number < 6; number++) {
             for (int by : new int[] {-1, 1}) {

@@ -264,4 +264,20 @@ class LogTailTest {
         }
         return base.index() + at + 1;
     }
+
+    @Test
+    void smallResultsArePackedAndLargeOnesShared() {
+        PackedEntries packed = new PackedEntries(1);
+        List<Entry> entries = new ArrayList<>();
+        for (byte[] result : List.of(new byte[0], new byte[] {1, 2}, new byte[Entry.SHARED_BYTES_MIN])) {
+            Entry bare = Logs.entry(entries.size() + 1, 1);
+            entries.add(new Entry(bare.id(), 5, new Payload.Evaluated(bare.payload(), result)));
+        }
+        entries.forEach(packed::add);
+
+        entries.subList(0, 2)
+                .forEach(entry ->
+                        assertThat(packed.get(entry.id())).isEqualTo(entry).isNotSameAs(entry));
+        assertThat(packed.get(entries.get(2).id())).isSameAs(entries.get(2));
+    }
 }
