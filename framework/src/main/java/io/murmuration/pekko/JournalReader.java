@@ -1,5 +1,6 @@
 package io.murmuration.pekko;
 
+import io.murmuration.persistence.journal.Replay;
 import io.murmuration.persistence.pekko.PekkoAssumption;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
@@ -46,13 +47,20 @@ public final class JournalReader extends AbstractActorWithTimers {
 
     /** Starts to read a range of sequence numbers, inclusive. Must be called on the owner's thread. */
     public static void start(PluginClientActor owner, long from, long to, Sink sink) {
+        start(owner, from, to, Long.MAX_VALUE, sink);
+    }
+
+    /** Like {@link #start}, but the embedded journal ends after a page, and before a large record. */
+    public static void startPage(PluginClientActor owner, long from, long to, Sink sink) {
+        boolean embedded = owner.journalPluginId().equals("murmuration.journal");
+        start(owner, from, to, embedded ? Replay.ONE_PAGE : Long.MAX_VALUE, sink);
+    }
+
+    private static void start(PluginClientActor owner, long from, long to, long max, Sink sink) {
         Props props = Props.create(JournalReader.class, () -> new JournalReader(sink))
                 .withDispatcher(owner.getContext().getProps().dispatcher());
         ActorRef reader = owner.getContext().actorOf(props);
-        owner.journal()
-                .tell(
-                        new JournalProtocol.ReplayMessages(from, to, Long.MAX_VALUE, owner.persistenceId(), reader),
-                        reader);
+        owner.journal().tell(new JournalProtocol.ReplayMessages(from, to, max, owner.persistenceId(), reader), reader);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.pekko.JournalReader;
 import io.murmuration.pekko.PluginClientActor;
+import io.murmuration.persistence.journal.AtomicAppend;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.ActorRef;
@@ -31,8 +32,10 @@ public abstract class PagedRecoveryActor extends PluginClientActor {
             RecoveryPages.of(Adapter.toTyped(getContext().getSystem()));
     private long pageRecords = PAGE_RECORDS_MIN;
 
-    /** The sequence number of the last replayed record, or 0. */
-    private long replayed;
+    /** The sequence number after which the pages begin; negative if the journal is empty. */
+    private long replayed = -1;
+    /** Whether it has met a large record. It then keeps its room, because an entry stays until it is committed. */
+    private boolean keepsRoom;
 
     /** Takes the next record. An exception fails the recovery. */
     protected abstract void onReplayed(long sequenceNr, Object event);
@@ -52,18 +55,19 @@ public abstract class PagedRecoveryActor extends PluginClientActor {
                 .match(RecoveryCompleted.class, done -> {
                     getContext()
                             .become(receiveBuilder()
-                                    .match(
-                                            Turn.class,
-                                            turn -> JournalReader.start(
-                                                    this, turn.from(), turn.to(), new Page(turn.to())))
+                                    .match(Turn.class, this::read)
                                     .match(Page.class, this::replay)
                                     .matchAny(other -> stash())
                                     .build());
-                    continueAfter(replayed == 0 ? lastSequenceNr() : replayed);
+                    continueAfter(replayed < 0 ? lastSequenceNr() : replayed);
                 })
                 .matchAny(event -> {
                     replayed = lastSequenceNr();
-                    onReplayed(replayed, event);
+                    if (sizeOf(event) > AtomicAppend.LARGE_BYTES) {
+                        replayed--; // It is read again when the node has room.
+                    } else {
+                        onReplayed(replayed, event);
+                    }
                 })
                 .build();
     }
@@ -77,13 +81,36 @@ public abstract class PagedRecoveryActor extends PluginClientActor {
     private void continueAfter(long sequenceNr) {
         if (sequenceNr < lastSequenceNr()) {
             long to = Math.min(lastSequenceNr(), sequenceNr + Math.min(pageRecords, pages.pageRecordsMax()));
-            ActorRef self = getSelf();
-            pages.request(self, to - sequenceNr, () -> self.tell(new Turn(sequenceNr + 1, to), self));
+            request(new Turn(sequenceNr + 1, to, false), to - sequenceNr);
         } else {
+            pages.release(getSelf());
             getContext().become(createReceive());
             unstashAll();
             onRecovered();
         }
+    }
+
+    private void request(Turn turn, long records) {
+        if (keepsRoom) {
+            read(turn);
+        } else {
+            ActorRef self = getSelf();
+            keepsRoom = turn.large();
+            pages.release(self);
+            pages.request(self, records, () -> self.tell(turn, self));
+        }
+    }
+
+    private void read(Turn turn) {
+        if (turn.large()) {
+            JournalReader.start(this, turn.from(), turn.to(), new Page(turn));
+        } else {
+            JournalReader.startPage(this, turn.from(), turn.to(), new Page(turn));
+        }
+    }
+
+    private static long sizeOf(Object event) {
+        return event instanceof StoreRecord.EntriesAppended appended ? Entry.size(appended.entries()) : 0;
     }
 
     private void replay(Page page) {
@@ -98,38 +125,46 @@ public abstract class PagedRecoveryActor extends PluginClientActor {
         } catch (RuntimeException e) {
             failure = e;
         }
-        pages.release(getSelf());
         if (failure != null) {
             onRecoveryFailure(failure, current);
             getContext().stop(getSelf());
             return;
         }
+        if (page.events.isEmpty() && !page.turn.large()) {
+            request(new Turn(page.turn.from(), page.turn.from(), true), pages.largeRecords());
+            return;
+        }
         long fitting = PAGE_BYTES * page.events.size() / Math.max(1, page.bytes);
         pageRecords = Math.max(PAGE_RECORDS_MIN, Math.min(fitting, Math.min(4 * pageRecords, pages.pageRecordsMax())));
-        continueAfter(page.to);
+        continueAfter(
+                page.events.isEmpty()
+                        ? page.to
+                        : page.events.get(page.events.size() - 1).sequenceNr());
     }
 
-    /** The node has room for these records. */
-    private record Turn(long from, long to) implements NoSerializationVerificationNeeded {}
+    /** The node has room for these records, or for one large record. */
+    private record Turn(long from, long to, boolean large) implements NoSerializationVerificationNeeded {}
 
     private record Event(long sequenceNr, Object payload) {}
 
     /** Ends early if its records are much larger than expected. */
     private static final class Page implements JournalReader.Sink, NoSerializationVerificationNeeded {
         private final List<Event> events = new ArrayList<>();
+        private final Turn turn;
         private long to;
         private long bytes;
         private @Nullable Throwable failure;
 
-        Page(long to) {
-            this.to = to;
+        Page(Turn turn) {
+            this.turn = turn;
+            this.to = turn.to();
         }
 
         @Override
         public void event(long sequenceNr, Object event) {
             if (sequenceNr <= to) {
                 events.add(new Event(sequenceNr, event));
-                bytes += event instanceof StoreRecord.EntriesAppended appended ? Entry.size(appended.entries()) : 0;
+                bytes += sizeOf(event);
                 to = bytes > 2 * PAGE_BYTES ? sequenceNr : to;
             }
         }

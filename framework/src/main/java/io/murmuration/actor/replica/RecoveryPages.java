@@ -39,6 +39,11 @@ final class RecoveryPages implements Extension {
         return Math.min(PAGE_RECORDS_MAX, recordsMax / 2);
     }
 
+    /** What a reader of large records requests. There is room for only one of them, beside small pages. */
+    long largeRecords() {
+        return recordsMax / 2 + 1;
+    }
+
     /** Runs {@code start}, which must not block, once there is room. A reader has one request at a time. */
     synchronized void request(Object reader, long records, Runnable start) {
         requests.put(reader, new Request(records, start));

@@ -2,6 +2,7 @@ package io.murmuration.actor.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.util.Files.newTemporaryFolder;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -26,15 +27,22 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StoreRecord;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -56,6 +64,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class StoreActorTest {
+    private static final File DIRECTORY = newTemporaryFolder();
     private static final Config CONFIG = ConfigFactory.parseString("""
                     pekko.persistence.testkit.events.serialize = off
                     # Answers come as they do from Murmuration's own journal: from several threads.
@@ -64,6 +73,8 @@ class StoreActorTest {
                       plugin-dispatcher = pekko.actor.default-dispatcher
                     }
                     """)
+            .withFallback(ConfigFactory.parseMap(
+                    Map.of("murmuration.node", "n1", "murmuration.data-dir", DIRECTORY.getPath())))
             .withFallback(PersistenceTestKitPlugin.config())
             .withFallback(PersistenceTestKitSnapshotPlugin.config())
             .withFallback(ConfigFactory.load());
@@ -100,8 +111,11 @@ class StoreActorTest {
     }
 
     @AfterAll
-    static void shutDown() {
+    static void shutDown() throws IOException {
         KIT.shutdownTestKit();
+        try (Stream<Path> files = Files.walk(DIRECTORY.toPath())) {
+            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+        }
     }
 
     private static GroupSettings settings(String journal, String snapshots) {
@@ -238,6 +252,39 @@ class StoreActorTest {
                         .ballot()
                         .term())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void largeRecordsOfTheEmbeddedJournalAreRecoveredByOneReplicaAtATime() {
+        ActorRef<StoreMessage> store = started("murmuration.journal", PersistenceTestKitSnapshotPlugin.PluginId());
+        parent.expectMessageClass(StoreMessage.Loaded.class, Duration.ofSeconds(30));
+        introduce(store);
+        List<Entry> entries = new ArrayList<>();
+        for (int index = 1; index <= 4; index++) {
+            entries.add(new Entry(
+                    new EntryId(index, 1),
+                    0,
+                    new Payload.Evaluated(new Payload.Tick(), new byte[index == 2 ? 1 : 2 << 20])));
+            store.tell(write(
+                    Owner.LOG, index, new StoreRecord.EntriesAppended(List.of(entries.get(index - 1))), ballot(index)));
+            log.expectMessageClass(StoreMessage.Written.class, Duration.ofSeconds(30));
+        }
+        store.tell(new StoreMessage.Finish());
+        parent.expectMessageClass(Gone.class);
+
+        RecoveryPages pages = RecoveryPages.of(KIT.system());
+        pages.request(this, pages.largeRecords(), () -> {});
+        try {
+            started("murmuration.journal", PersistenceTestKitSnapshotPlugin.PluginId());
+            parent.expectNoMessage(Duration.ofMillis(500));
+        } finally {
+            pages.release(this);
+        }
+
+        Recovered recovered = parent.expectMessageClass(StoreMessage.Loaded.class, Duration.ofSeconds(30))
+                .recovered();
+        assertThat(recovered.entries()).isEqualTo(entries);
+        assertThat(recovered.ballot().term()).isEqualTo(4);
     }
 
     @Test

@@ -10,6 +10,9 @@ public final class DiskIo {
     /** After this many consecutive writes of zero bytes, the disk is considered broken. */
     private static final int EMPTY_WRITES_MAX = 3;
 
+    /** The JDK reads into the heap through a direct buffer of the same size, which each thread then keeps. */
+    private static final int READ_BYTES_MAX = 2 << 20;
+
     private DiskIo() {}
 
     /** Writes all remaining bytes; a short write is continued where it stopped. */
@@ -30,10 +33,12 @@ public final class DiskIo {
     public static int readFully(Disk.File file, ByteBuffer target, long position) throws IOException {
         int total = 0;
         while (target.hasRemaining()) {
-            int read = file.read(target, position + total);
+            ByteBuffer part = target.slice(target.position(), Math.min(target.remaining(), READ_BYTES_MAX));
+            int read = file.read(part, position + total);
             if (read < 0) {
                 break;
             }
+            target.position(target.position() + read);
             total += read;
         }
         return total;

@@ -10,8 +10,11 @@ import java.util.List;
  */
 public record AtomicAppend(String persistenceId, long first, List<EventBytes> events) {
 
-    /** The largest atomic write: 64 MiB, which is written from one buffer. */
-    public static final long BYTES_MAX = 64L << 20;
+    /** The largest atomic write: 128 MiB, which is written from one buffer. */
+    public static final long BYTES_MAX = 128L << 20;
+
+    /** Writes above this size are exceptions to the limits of the queue and of replays. */
+    public static final long LARGE_BYTES = 1 << 20;
 
     public AtomicAppend {
         if (events.isEmpty() || first < 1) {

@@ -50,7 +50,9 @@ final class GroupBuffer {
     private void reserve(long bytes) {
         int needed = Math.toIntExact(buffer.position() + bytes);
         if (needed > buffer.capacity()) {
-            int capacity = (int) Math.max(needed, Math.min(2L * buffer.capacity(), CAPACITY_MAX));
+            // What follows a large record must not double its buffer.
+            long grown = (long) buffer.capacity() + Math.min(buffer.capacity(), CAPACITY_KEPT);
+            int capacity = (int) Math.min(CAPACITY_MAX, Math.max((long) needed + ZEROS.length, grown));
             buffer = ByteBuffer.allocateDirect(capacity).put(buffer.flip());
         }
     }

@@ -20,6 +20,9 @@ final class JournalQueue {
     private final Condition filled = lock.newCondition();
     private final ArrayDeque<JournalRequest> waiting = new ArrayDeque<>();
     private long bytes;
+    /** The size of the one large request that does not count against the bound, or 0. */
+    private long exemptBytes;
+
     private boolean closed;
     private @Nullable StorageException failure;
 
@@ -50,7 +53,10 @@ final class JournalQueue {
                         "A write of " + request.bytes() + " bytes exceeds the journal's limit for one request ("
                                 + JournalRequest.BYTES_MAX + "); persist less at a time.");
             }
-            if (bytes + request.bytes() > bytesMax && bytes > 0 && request.bytes() > 0) {
+            long counted = bytes - exemptBytes;
+            if (exemptBytes == 0 && request.bytes() > AtomicAppend.LARGE_BYTES) {
+                exemptBytes = request.bytes();
+            } else if (counted + request.bytes() > bytesMax && counted > 0 && request.bytes() > 0) {
                 return new StorageException("The journal has " + bytes + " bytes waiting for the disk and "
                         + request.bytes() + " more would exceed murmuration.journal.queue-bytes (" + bytesMax
                         + "); reduce the load or raise the limit.");
@@ -103,6 +109,7 @@ final class JournalQueue {
                     break;
                 }
                 taken += next.bytes();
+                exemptBytes = next.bytes() == exemptBytes ? 0 : exemptBytes;
                 group.add(waiting.remove());
             }
             bytes -= taken;

@@ -109,15 +109,11 @@ final class SegmentReader implements Closeable {
      */
     @Nullable
     Found at(long position) throws IOException {
-        if (position + RecordFrame.HEADER_BYTES > size) {
-            return null;
-        }
-        int start = locate(position, RecordFrame.HEADER_BYTES);
-        long bytes = RecordFrame.claimedBytes(window, start);
+        long bytes = claimedBytes(position);
         if (bytes < 0 || bytes > size - position) {
             return null;
         }
-        start = locate(position, (int) bytes);
+        int start = locate(position, (int) bytes);
         int end = start + (int) bytes;
         RecordKind kind = RecordKind.of(window.get(start + 10));
         if (kind == null || !frame.isIntact(window, start, end, header.id(), position)) {
@@ -131,6 +127,15 @@ final class SegmentReader implements Closeable {
                     path, position, "the " + kind + " record here is malformed although its checksum is valid.");
         }
         return new Found(kind, position, position + bytes, groupStart, body);
+    }
+
+    /** The size that the record at a position claims, without reading it; negative if there is none. */
+    long claimedBytes(long position) throws IOException {
+        if (position + RecordFrame.HEADER_BYTES > size) {
+            return -1;
+        }
+        int start = locate(position, RecordFrame.HEADER_BYTES);
+        return RecordFrame.claimedBytes(window, start);
     }
 
     long size() {

@@ -33,4 +33,14 @@ final class GroupBufferTest {
     private static int capacity(GroupBuffer buffer) {
         return buffer.content().capacity();
     }
+
+    @Test
+    void aLargeRecordTakesLittleMoreThanItsSize() {
+        GroupBuffer buffer = new GroupBuffer(JournalSettings.of(1 << 20, 1 << 20));
+        buffer.begin(SegmentId.of(1, 17), 0, 0);
+        buffer.beginRecord(4 << 20).put(new byte[4 << 20]);
+        buffer.endRecord(RecordKind.EVENTS);
+
+        assertThat(buffer.contentAndZeros(4096).capacity()).isLessThan(5 << 20);
+    }
 }

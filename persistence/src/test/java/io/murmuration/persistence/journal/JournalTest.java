@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the journal engine's guarantees in the absence of faults. */
@@ -319,5 +320,43 @@ final class JournalTest {
         storage.close();
 
         assertThatThrownBy(() -> write(storage, "a", 2, "-two")).hasMessageContaining("is closed");
+    }
+
+    @Test
+    void aPageEndsBeforeALargeRecord() throws Exception {
+        try (Storage storage = JournalFixture.open(disk, ONE_SEGMENT)) {
+            write(storage, "a", 1, "-one");
+            write(storage, "a", 2, "x".repeat(3 << 20));
+            write(storage, "a", 3, "-three");
+
+            assertThat(events(storage, "a", 1, 3, Replay.ONE_PAGE))
+                    .extracting(String::length)
+                    .containsExactly(5);
+            assertThat(events(storage, "a", 2, 3, Replay.ONE_PAGE))
+                    .extracting(String::length)
+                    .isEmpty();
+            assertThat(events(storage, "a")).extracting(String::length).containsExactly(5, 1 + (3 << 20), 7);
+        }
+    }
+
+    @Test
+    void oneLargeWriteDoesNotCountAgainstTheQueue() throws Exception {
+        GatedDisk gated = new GatedDisk(disk);
+        String large = "x".repeat(1 << 20);
+        try (Storage storage = JournalFixture.open(gated, ONE_SEGMENT)) {
+            CountDownLatch gate = gated.holdForces();
+            var first = storage.journal().append(List.of(event("a", 1, "-one")));
+            gated.awaitHeldForce();
+            var queued = Stream.of(
+                            event("b", 1, "-one"), event("c", 1, large), event("d", 1, "-one"), event("e", 1, large))
+                    .map(each -> storage.journal().append(List.of(each)).toCompletableFuture())
+                    .toList();
+            gate.countDown();
+            JournalScript.await(first);
+
+            assertThat(queued)
+                    .extracting(CompletableFuture::isCompletedExceptionally)
+                    .containsExactly(false, false, false, true);
+        }
     }
 }
