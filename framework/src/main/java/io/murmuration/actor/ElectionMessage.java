@@ -46,8 +46,9 @@ public sealed interface ElectionMessage
      *
      * @param writing whether an entry or any other record is waiting for the disk
      * @param written the sequence number of the last write of any kind that the Store has acknowledged
+     * @param pieces a count that rises while a large entry makes progress toward a follower
      */
-    record LogHealth(EntryId last, long commit, boolean writing, long written) implements Local {}
+    record LogHealth(EntryId last, long commit, boolean writing, long written, long pieces) implements Local {}
 
     /** A step of a leadership transfer, from Log. */
     record TransferStep(long term, HandOverStep step) implements Local {}

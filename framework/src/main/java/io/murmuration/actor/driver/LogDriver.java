@@ -63,6 +63,7 @@ public final class LogDriver {
             comparisons.follow(core.comparison());
             perform(core.retireFolded(now));
         }
+        perform(core.takeTurn(now));
         if (message instanceof PurgeStep step && core.hasDroppedTo(step.index())) {
             host.toStore(step);
         }

@@ -134,8 +134,8 @@ final class LogRouter implements Port {
 
     @Override
     public void logHealth(Effect.LogPulse effect) {
-        host.toElection(
-                new ElectionMessage.LogHealth(effect.last(), effect.commit(), effect.writing(), effect.written()));
+        host.toElection(new ElectionMessage.LogHealth(
+                effect.last(), effect.commit(), effect.writing(), effect.written(), effect.pieces()));
     }
 
     @Override

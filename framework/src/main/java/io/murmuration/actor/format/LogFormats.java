@@ -46,6 +46,13 @@ final class LogFormats {
                         .withNextVersionIf(message -> EntryFormat.hasManagedKind(message.entries()))
                         .withNextVersionIf(message -> EntryFormat.hasHeldTimer(message.entries()))
                         .withNextVersionIf(message -> EntryFormat.hasKeptWorkKind(message.entries())),
+                Format.first("ep", LogRpc.EntryPiece.class, LogFormats::write, LogFormats::entryPiece),
+                Format.first("eh", LogRpc.PiecesHeld.class, LogFormats::write, LogFormats::piecesHeld),
+                Format.first(
+                        "ee",
+                        LogRpc.EntryEnd.class,
+                        (out, end) -> write(out, end.append(), true),
+                        in -> new LogRpc.EntryEnd(appendEntries(in, true))),
                 Format.first("am", Matched.class, LogFormats::write, LogFormats::matched),
                 Format.first("ax", Mismatched.class, LogFormats::write, LogFormats::mismatched),
                 Format.first("ao", Outdated.class, LogFormats::write, LogFormats::outdated),
@@ -135,24 +142,66 @@ final class LogFormats {
     }
 
     private static void write(BinaryOutput out, AppendEntries message) {
+        write(out, message, message.nonce() != Epoch.NO_NONCE || EntryFormat.hasManagedKind(message.entries()));
+    }
+
+    private static void write(BinaryOutput out, AppendEntries message, boolean withNonce) {
         out.number(message.term());
         out.number(message.sequence());
         ModelFormat.write(out, message.previous());
         EntryFormat.write(out, message.entries());
         out.number(message.commit());
-        if (message.nonce() != Epoch.NO_NONCE || EntryFormat.hasManagedKind(message.entries())) {
+        if (withNonce) {
             out.fixed(message.nonce());
         }
     }
 
     private static AppendEntries appendEntries(BinaryInput in) {
+        return appendEntries(in, in.version() >= WITH_NONCE);
+    }
+
+    private static AppendEntries appendEntries(BinaryInput in, boolean withNonce) {
         return new AppendEntries(
                 in.number(),
                 in.number(),
                 ModelFormat.entryId(in),
                 EntryFormat.entries(in),
                 in.number(),
-                in.version() >= WITH_NONCE ? in.fixed() : Epoch.NO_NONCE);
+                withNonce ? in.fixed() : Epoch.NO_NONCE);
+    }
+
+    private static void write(BinaryOutput out, LogRpc.EntryPiece message) {
+        out.number(message.term());
+        out.number(message.sequence());
+        ModelFormat.write(out, message.previous());
+        ModelFormat.write(out, message.entry());
+        out.signed(message.timeMillis());
+        out.number(message.size());
+        out.number(message.offset());
+        out.blocks(message.bytes());
+    }
+
+    private static LogRpc.EntryPiece entryPiece(BinaryInput in) {
+        return new LogRpc.EntryPiece(
+                in.number(),
+                in.number(),
+                ModelFormat.entryId(in),
+                ModelFormat.entryId(in),
+                in.signed(),
+                Math.toIntExact(in.number()),
+                Math.toIntExact(in.number()),
+                in.blocks());
+    }
+
+    private static void write(BinaryOutput out, LogRpc.PiecesHeld message) {
+        out.number(message.term());
+        out.number(message.sequence());
+        out.number(message.index());
+        out.number(message.bytes());
+    }
+
+    private static LogRpc.PiecesHeld piecesHeld(BinaryInput in) {
+        return new LogRpc.PiecesHeld(in.number(), in.number(), in.number(), Math.toIntExact(in.number()));
     }
 
     private static void write(BinaryOutput out, Matched message) {

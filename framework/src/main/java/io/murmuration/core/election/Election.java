@@ -192,6 +192,11 @@ public final class Election {
         return state.take();
     }
 
+    /** Takes the count that rises while Log sends a large entry. Called before {@code logPulse}. */
+    public void pieceProgress(long count) {
+        state.stalls.pieceProgress(count);
+    }
+
     /**
      * Takes the Log's answer to a health probe, given the index up to which the log is on disk.
      *

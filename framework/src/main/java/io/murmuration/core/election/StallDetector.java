@@ -27,6 +27,7 @@ final class StallDetector {
     private final Waiting majority = new Waiting();
     private EntryId last = EntryId.NONE;
     private long commit;
+    private long pieces;
     private long applied;
     private boolean ever;
     private long checkedAt;
@@ -82,6 +83,11 @@ final class StallDetector {
         return asks(machine, now);
     }
 
+    /** A large entry may take longer than any timeout to commit, and would take as long under another leader. */
+    void pieceProgress(long count) {
+        pieces = count;
+    }
+
     void logAnswered(EntryId end, long committed, boolean writing, long written, long now) {
         discountGap(now);
         log.unanswered = false;
@@ -90,7 +96,7 @@ final class StallDetector {
         commit = committed;
         disk.at(now, written, writing);
         fold.at(now, applied, commit > applied);
-        majority.at(now, commit, end.index() > commit);
+        majority.at(now, commit + pieces, end.index() > commit);
     }
 
     void machineAnswered(long index, long now) {

@@ -82,6 +82,11 @@ final class ApplyWindow {
         return pass(entries);
     }
 
+    /** The index of the next entry for the Machine, or 0 if there is none. */
+    long nextIndex(long commit) {
+        return ready && fed < commit ? fed + 1 : 0;
+    }
+
     boolean needsEvicted(LogTail tail) {
         return ready && fed < tail.evictedTo();
     }

@@ -23,6 +23,9 @@ final class DryRunGate {
     /** Whether a deadline was set since the last result. Only one is, so that a slow dry run still ends. */
     private boolean timed;
 
+    private boolean addsResults;
+    private long resumeAt = Deadline.NEVER;
+
     boolean isWaiting() {
         return waiting;
     }
@@ -39,8 +42,25 @@ final class DryRunGate {
         }
     }
 
-    long overdueAt() {
-        return overdueAt;
+    long wakeAt() {
+        return Deadline.earlier(overdueAt, resumeAt);
+    }
+
+    /** Whether dry runs add results, so that the size of the queue says nothing about the room that it needs. */
+    boolean addsResults() {
+        return addsResults;
+    }
+
+    /** The log has no room for results. The Machine, a snapshot or another group may free some at any time. */
+    void postpone(long timeout, long now) {
+        resumeAt = Deadline.earlier(resumeAt, Deadline.after(now, timeout / 50));
+    }
+
+    /** Returns true once, when it is time to look for room again. */
+    boolean resumes(long now) {
+        boolean due = Deadline.due(resumeAt, now);
+        resumeAt = due ? Deadline.NEVER : resumeAt;
+        return due;
     }
 
     /** Returns true once, if there has been no result by the deadline. */
@@ -60,6 +80,9 @@ final class DryRunGate {
         waiting = false;
         continues = true;
         timed = false;
+        if (!addsResults && !result.replaced().isEmpty()) {
+            addsResults = result.replaced().values().stream().anyMatch(Payload.Evaluated.class::isInstance);
+        }
         overdueAt = Deadline.NEVER;
         return true;
     }
@@ -70,7 +93,7 @@ final class DryRunGate {
         continues = false;
     }
 
-    /** Replaces the entries that the result aborts or holds. */
+    /** Replaces the entries that the result evaluates, aborts or holds. */
     static List<Entry> decided(List<Entry> batch, DryRun.Result result) {
         if (result.replaced().isEmpty()) {
             return batch;

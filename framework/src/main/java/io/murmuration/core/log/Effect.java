@@ -183,8 +183,15 @@ public sealed interface Effect {
      * @param durable the index up to which the log is on this node's disk
      * @param written the sequence number of the last completed write of any kind
      * @param writing whether an entry or any other record is waiting for the disk
+     * @param pieces a count that rises while a large entry makes progress toward a follower
      */
-    record LogPulse(EntryId last, long commit, long durable, long written, boolean writing) implements Effect {
+    record LogPulse(EntryId last, long commit, long durable, long written, boolean writing, long pieces)
+            implements Effect {
+        /** Creates the answer of a log that has sent no pieces. */
+        public LogPulse(EntryId last, long commit, long durable, long written, boolean writing) {
+            this(last, commit, durable, written, writing, 0);
+        }
+
         /** Creates the answer of a log that writes only entries. */
         public LogPulse(EntryId last, long commit, long durable, long written) {
             this(last, commit, durable, written, last.index() > durable);

@@ -39,6 +39,7 @@ final class Follower {
 
     private final LogState state;
     private final long term;
+    private final PieceAssembler pieces;
     private final ArrayList<Waiting> waiting = new ArrayList<>();
     private @Nullable String leader;
     private long leaderReportedAt;
@@ -61,6 +62,7 @@ final class Follower {
     Follower(LogState state, long term) {
         this.state = state;
         this.term = term;
+        this.pieces = new PieceAssembler(state.tail());
     }
 
     /** The known leader of this term; null if it is unknown or this node. */
@@ -116,6 +118,7 @@ final class Follower {
         } else {
             makeRoom(now);
         }
+        pieces.releaseIfLogged();
         long verified = room ? message.verified().index() : previous.index();
         // Acknowledging less than a message verifies tells the leader that this log is full.
         long acknowledged = bytes == 0 && staysFull(room, message.commit()) ? Math.max(0, verified - 1) : verified;
@@ -140,6 +143,17 @@ final class Follower {
         tellLeaderHeard(from, now);
         if (message instanceof SnapshotOffer offer) {
             offered(from, offer, now);
+        } else if (message instanceof LogRpc.EntryPiece piece) {
+            send(
+                    from.node(),
+                    new LogRpc.PiecesHeld(term, piece.sequence(), piece.entry().index(), pieces.add(piece)));
+            appendIfComplete(from, now);
+        } else if (message instanceof LogRpc.EntryEnd end) {
+            if (pieces.addEnd(end.append())) {
+                appendIfComplete(from, now);
+            } else {
+                append(from, end.append(), now); // A duplicate or a mismatch, which is only answered.
+            }
         } else if (message instanceof Distrusted said
                 && said.incarnation().equals(state.self().incarnation())) {
             distrusted = said;
@@ -148,6 +162,18 @@ final class Follower {
             int version = asked.asksVersion() ? own.machineVersion() : 0;
             send(from.node(), new LogRpc.LevelConfirmed(term, message.sequence(), own.featureLevel(), version));
         }
+    }
+
+    private void appendIfComplete(Peer from, long now) {
+        AppendEntries whole = pieces.takeComplete();
+        if (whole != null) {
+            append(from, whole, now);
+        }
+    }
+
+    /** The heap that the pieces of an entry take. */
+    long pieceBytes() {
+        return pieces.bytes();
     }
 
     /** Why this node does not count toward the quorum or has not caught up yet; otherwise null. */

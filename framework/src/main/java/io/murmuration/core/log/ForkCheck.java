@@ -116,7 +116,8 @@ final class ForkCheck {
     }
 
     private void requireSame(Peer leader, Entry entry, Entry own) {
-        if (!entry.equals(own)) {
+        // The end of an entry that was sent in pieces lacks the result.
+        if (!entry.equals(own) && !entry.equals(own.unevaluated())) {
             throw new ForkDetected(
                     entry.index(),
                     leader.node() + " and " + state.self().node() + " hold different entries as " + entry.id() + ".");

@@ -91,6 +91,11 @@ final class JournalReads {
                                         state.limits().followerReadBytes(0)));
     }
 
+    /** Frees a result that exceeds every limit of a read, because its owner may be gone. */
+    void forgetLarge(Object owner) {
+        readers.computeIfPresent(owner, (same, reader) -> reader.bytes > ApplyWindow.SLICE_BYTES ? null : reader);
+    }
+
     void forgetFollowers() {
         readers.keySet().removeIf(owner -> !(owner instanceof Local));
     }

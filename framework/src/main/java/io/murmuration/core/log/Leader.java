@@ -389,6 +389,10 @@ final class Leader {
                 append(takeBatch(Integer.MAX_VALUE), now);
             } else if (dryRun.isWaiting()) {
                 return;
+            } else if (dryRun.addsResults()
+                    && (isFull(0, now) || !state.limits().admitsResults())) {
+                dryRun.postpone(state.settings().timeoutNanos(), now);
+                return;
             } else {
                 List<Entry> next = proposals.peek(state.tail().lastIndex(), term, BATCH_BYTES, DryRunGate.ENTRIES_MAX);
                 state.emit(new Effect.RunDry(dryRun.request(next)));
@@ -439,6 +443,8 @@ final class Leader {
             advance(now);
         } else if (message instanceof Mismatched mismatched) {
             replication.mismatched(from, mismatched, now);
+        } else if (message instanceof LogRpc.PiecesHeld held) {
+            replication.piecesHeld(from, held, now);
         } else if (message instanceof TypesKnown known) {
             CapabilityAnnouncement announcement = CapabilityAnnouncement.parse(known.types());
             versions.onAnnouncement(from, announcement.names());
@@ -465,6 +471,11 @@ final class Leader {
     /** Evicted entries have been read back. */
     void entriesRead(long now) {
         replication.feedAll(now);
+    }
+
+    /** The size of the evicted entries that are being sent in pieces. */
+    long pieceBytes() {
+        return replication.pieceBytes();
     }
 
     /** This node has a new snapshot. */
@@ -497,6 +508,9 @@ final class Leader {
         if (transfer.wake(now)) {
             flush(now);
         }
+        if (dryRun.resumes(now)) {
+            flush(now);
+        }
         if (dryRun.becomesOverdue(now)
                 && !transfer.holdsBack()
                 && !state.members().deleted()) {
@@ -509,13 +523,14 @@ final class Leader {
 
     long wakeAt() {
         long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), coordinator.wakeAt()), transfer.wakeAt());
-        return Deadline.earlier(Deadline.earlier(at, dryRun.overdueAt()), activation.wakeAt());
+        return Deadline.earlier(Deadline.earlier(at, dryRun.wakeAt()), activation.wakeAt());
     }
 
     /** Ends the leadership and refuses all pending proposals and reads. */
     void end(@Nullable String heard) {
         String successor = heard == null ? transfer.successor() : heard;
         transfer.leadershipEnded();
+        replication.end();
         proposals.stepDown(state, successor);
         for (Read read : reads) {
             state.emit(new Effect.Answer(
@@ -592,7 +607,14 @@ final class Leader {
 
     private void append(List<Entry> batch, long now) {
         replication.growing(now);
-        state.append(batch, now);
+        int last = batch.size() - 1;
+        if (last > 0 && batch.get(last).size() > BATCH_BYTES) {
+            // A large entry gets its own journal record, so that reading the others back does not load it.
+            state.append(List.copyOf(batch.subList(0, last)), now);
+            state.append(List.of(batch.get(last)), now);
+        } else {
+            state.append(batch, now);
+        }
         batches.sent(state.tail().lastIndex(), now);
         replication.feedAll(now);
         leaveQuiescence();
@@ -620,18 +642,22 @@ final class Leader {
      */
     private boolean overloaded(long size, Moment at) {
         long after = proposals.queueBytes() + size;
-        if (state.limits().floor() > state.tail().base().index()) {
-            state.prefix().trim(pin(at.nanos()), at.nanos());
-        }
-        boolean full = state.limits().usage(after).isExceeded();
-        if (full && Deadline.due(askAt, at.nanos())) {
-            // Nothing is applied while all proposals are refused, so nothing else would retry a failed snapshot.
-            askAt = at.nanos() + ASK_TIMEOUTS * state.settings().timeoutNanos();
-            state.emit(new Effect.TakeSnapshot());
-        }
-        boolean refused = full || after > Proposals.QUEUE_BYTES_MAX;
+        boolean refused = isFull(after, at.nanos()) || after > Proposals.QUEUE_BYTES_MAX;
         refusedAt = refused ? at.nanos() : refusedAt;
         return refused;
+    }
+
+    private boolean isFull(long added, long now) {
+        if (state.limits().floor() > state.tail().base().index()) {
+            state.prefix().trim(pin(now), now);
+        }
+        boolean full = state.limits().usage(added).isExceeded();
+        if (full && Deadline.due(askAt, now)) {
+            // Nothing is applied while all proposals are refused, so nothing else would retry a failed snapshot.
+            askAt = now + ASK_TIMEOUTS * state.settings().timeoutNanos();
+            state.emit(new Effect.TakeSnapshot());
+        }
+        return full;
     }
 
     private void refuse(String node, Refused refused) {

@@ -1,6 +1,7 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.time.Pipeline;
 
 /**
  * Derives a log's limits from its settings and its shares of the node's heap and disk. Of the heap, entries get at most
@@ -22,6 +23,9 @@ final class LogLimits {
     /** How many times its heap share a log routinely takes on disk. More would lengthen the replay of many groups. */
     private static final int DISK_FACTOR = 8;
 
+    /** A full pipeline of batches, each with as many bytes of results. */
+    private static final long UNCOMMITTED_BYTES_MAX = 2 * Leader.BATCH_BYTES * Pipeline.DEPTH_MAX;
+
     private final LogState state;
     private long share = Long.MAX_VALUE;
     private long lastScarceShare = Long.MAX_VALUE;
@@ -42,6 +46,16 @@ final class LogLimits {
     void shareDisk(long routineShare, long bytesMax) {
         diskShare = routineShare;
         diskBytesMax = bytesMax;
+    }
+
+    /** Whether the node's logs hold so much that each has been given a share. */
+    boolean isScarce() {
+        return share != Long.MAX_VALUE;
+    }
+
+    /** Whether a dry run may begin. The node's budget learns of a large entry too late to prevent a second one. */
+    boolean admitsResults() {
+        return state.tail().bytesAfter(state.commit()) <= UNCOMMITTED_BYTES_MAX;
     }
 
     /** The heap that the log stays within by evicting entries. */
@@ -137,8 +151,10 @@ final class LogLimits {
     boolean followerHasRoom(long added) {
         LogTail tail = state.tail();
         long unapplied = tail.bytesAfter(state.applied());
-        return (mayOutgrowHeap() ? unapplied : tail.bytes()) + added
-                        <= 2 * state.settings().logBytesMax()
+        // One result may exceed any limit, and waiting frees nothing once the Machine has applied all that it can.
+        boolean exempt = state.members().featureLevel() >= FeatureLevel.KEPT_WORK && state.applied() >= state.commit();
+        long held = mayOutgrowHeap() ? unapplied : tail.bytes();
+        return (exempt || held + added <= 2 * state.settings().logBytesMax())
                 && tail.bytesAfter(state.durability().durable()) <= waitingBytesMax()
                 && (tail.bytes() - unapplied) / 2 <= diskBytesMax
                 && tail.indexBytesAfter(0) <= bytesMax();

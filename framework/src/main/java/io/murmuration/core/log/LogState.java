@@ -26,6 +26,7 @@ final class LogState {
     private final DurabilityTracker durability;
     private final ConfigurationHistory members;
     private final ApplyWindow applyWindow = new ApplyWindow();
+    private final ApplyTurn applyTurn = new ApplyTurn(this);
     private final CompactedPrefix prefix;
     private final FoldedEntries folded;
     private final Members founded;
@@ -38,6 +39,7 @@ final class LogState {
     private final LogMemoryPolicy memoryPolicy = new LogMemoryPolicy(this);
     private List<Effect> effects = new ArrayList<>();
     private long commit;
+    private long pieceProgress;
     private boolean dryRunsRequired;
     private boolean leading;
     private boolean mayStand;
@@ -80,6 +82,10 @@ final class LogState {
 
     LogLimits limits() {
         return limits;
+    }
+
+    ApplyTurn applyTurn() {
+        return applyTurn;
     }
 
     JournalReads reads() {
@@ -206,10 +212,16 @@ final class LogState {
         leading = now;
     }
 
+    /** A large entry is on its way, so a late commit is no reason to resign. */
+    void countPieceProgress() {
+        pieceProgress++;
+    }
+
     /** Reports the Log's position to Election, as a sign of health. */
     void reportHealth() {
         boolean writing = !durability.isIdle() || tail.last().index() > durability.durable();
-        emit(new Effect.LogPulse(tail.last(), commit, durability.durable(), durability.answered(), writing));
+        emit(new Effect.LogPulse(
+                tail.last(), commit, durability.durable(), durability.answered(), writing, pieceProgress));
     }
 
     void emit(Effect effect) {
@@ -278,6 +290,7 @@ final class LogState {
         members.restart(at, last.index());
         commit = last.index();
         applyWindow.suspend();
+        applyTurn.releaseTo(last.index());
         reads.dropTo(last.index());
         tellMembers(before);
         return sequence;
@@ -314,6 +327,7 @@ final class LogState {
     void applied(long index) {
         applyWindow.applied(index);
         tail.applied(applyWindow.applied());
+        applyTurn.releaseTo(applyWindow.applied());
         feedMachine();
     }
 
@@ -329,6 +343,10 @@ final class LogState {
     }
 
     private List<Entry> nextForMachine() {
+        long next = applyWindow.nextIndex(commit);
+        if (next != 0 && !applyTurn.admits(next)) {
+            return List.of();
+        }
         return applyWindow.needsEvicted(tail)
                 ? applyWindow.next(reads, limits.readBytes())
                 : applyWindow.next(tail, commit, limits.applyWindowBytes());

@@ -137,6 +137,11 @@ final class LogTail {
         return packed.size(index);
     }
 
+    /** The same for an entry that may be evicted. It is exact if the entry exceeds a message. */
+    long estimatedSize(long index) {
+        return index > evictedTo ? size(index) : evicted.bytesAfter(index - 1) - evicted.bytesAfter(index);
+    }
+
     /** The id of the entry at an index from the base to the end. */
     EntryId id(long index) {
         return index == base.index() ? base : new EntryId(index, term(index));

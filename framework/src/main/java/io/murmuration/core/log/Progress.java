@@ -1,6 +1,7 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.LogRpc.Distrusted;
+import io.murmuration.core.model.LogRpc.PiecesHeld;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.time.LinkWindow;
@@ -56,6 +57,7 @@ final class Progress {
     private final CatchUpPacer pacer;
     private final ArrayDeque<Flight> flights = new ArrayDeque<>();
     private final RoundTrips trips = new RoundTrips();
+    private final PieceSender pieces = new PieceSender(this);
     private State state = State.PROBING;
     private long next;
     private long match;
@@ -108,6 +110,10 @@ final class Progress {
 
     CatchUpPacer pacer() {
         return pacer;
+    }
+
+    PieceSender pieces() {
+        return pieces;
     }
 
     Refill refill() {
@@ -276,6 +282,20 @@ final class Progress {
         return sequence;
     }
 
+    /** Returns the sequence number of a piece, which only the link's window tracks. */
+    long sentPiece() {
+        return ++sequence;
+    }
+
+    /** Records the answer to a piece, and returns whether it shows progress. */
+    boolean piecesHeld(PiecesHeld reply, long now) {
+        heard(now);
+        pacer.answered(reply.sequence(), trips, now);
+        boolean more = pieces.held(reply);
+        lastProgressAt = more ? now : lastProgressAt;
+        return more;
+    }
+
     /** Records a sent ping, and returns its sequence number. */
     long pinged(long now) {
         sentAt = state == State.PROBING ? now : sentAt;
@@ -401,6 +421,7 @@ final class Progress {
 
     /** Records a sent snapshot offer, and returns its sequence number. */
     long offered(long now) {
+        pieces.stop();
         forgetFlights();
         state = State.SNAPSHOTTING;
         snapshotUnavailable = false;
@@ -449,6 +470,7 @@ final class Progress {
 
     /** Returns to probing from this index, but never from an entry that is known to match. */
     void probeFrom(long index) {
+        pieces.stop();
         forgetFlights();
         state = State.PROBING;
         next = Math.max(index, match + 1);
@@ -458,6 +480,7 @@ final class Progress {
 
     /** Marks the follower as having lost acknowledged entries. */
     void damaged() {
+        pieces.stop();
         forgetFlights();
         state = State.DAMAGED;
         commitNotificationDueAt = Deadline.NEVER;

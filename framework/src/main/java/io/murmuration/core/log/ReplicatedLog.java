@@ -372,6 +372,15 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
+    /** Passes a large entry to the Machine if it is this group's turn. Called after each message. */
+    public List<Effect> takeTurn(long now) {
+        if (!state.applyTurn().take(now)) {
+            return List.of();
+        }
+        state.feedMachine();
+        return state.takeEffects();
+    }
+
     /** Records that the Machine has applied up to this index. */
     public List<Effect> applied(long index) {
         state.applied(index);
@@ -438,6 +447,7 @@ public final class ReplicatedLog {
                 state.durability().writeDeadline(), state.metadata().wakeAt());
         at = Deadline.earlier(at, state.reads().wakeAt());
         at = Deadline.earlier(at, state.folded().wakeAt());
+        at = Deadline.earlier(at, state.applyTurn().wakeAt());
         return leader == null ? at : Deadline.earlier(at, leader.wakeAt());
     }
 
@@ -483,7 +493,8 @@ public final class ReplicatedLog {
 
     /** {@return what counts against the node's memory, which includes evicted entries that a rollback would load} */
     public long chargedBytes() {
-        return Math.max(bytes(), state.limits().rollbackBytes()) + proposals.queueBytes();
+        long pieces = leader == null ? follower.pieceBytes() : leader.pieceBytes();
+        return Math.max(bytes(), state.limits().rollbackBytes()) + proposals.queueBytes() + pieces;
     }
 
     /** {@return the limit of {@link #bytes}, as far as entries are committed and durable} */

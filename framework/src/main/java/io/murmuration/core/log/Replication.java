@@ -205,6 +205,30 @@ final class Replication {
         dismiss(now);
     }
 
+    void piecesHeld(Peer from, LogRpc.PiecesHeld message, long now) {
+        Progress progress = followers.get(from);
+        if (progress != null) {
+            if (progress.piecesHeld(message, now)) {
+                state.countPieceProgress();
+            }
+            feed(progress, now);
+        }
+    }
+
+    /** The size of the evicted entries that are being sent in pieces. */
+    long pieceBytes() {
+        long bytes = 0;
+        for (Progress progress : followers.values()) {
+            bytes += progress.pieces().bytesUpTo(state.tail().evictedTo());
+        }
+        return bytes;
+    }
+
+    /** Leaves this leadership's turns to other groups. */
+    void end() {
+        followers.values().forEach(progress -> progress.pieces().stop());
+    }
+
     private void pingAnswered(Progress progress, long now) {
         boolean returned = progress.unresponsive(timeout(), now);
         progress.heard(now);
@@ -389,6 +413,7 @@ final class Replication {
             at = Deadline.earlier(at, progress.retryAt(timeout()));
             at = Deadline.earlier(at, reminderAt(progress));
             at = Deadline.earlier(at, progress.pacer().wakeAt());
+            at = Deadline.earlier(at, progress.pieces().wakeAt());
             if (progress.windowOpen()) {
                 at = Deadline.earlier(at, progress.commitNotificationDueAt());
             }
@@ -404,6 +429,10 @@ final class Replication {
     }
 
     private void again(Progress progress, long now) {
+        if (now - progress.heardAt() >= timeout()) {
+            progress.pieces().stop();
+            state.reads().forgetLarge(progress.peer());
+        }
         if (progress.state() == Progress.State.DAMAGED) {
             state.emit(new Effect.Send(progress.peer().node(), progress.distrusted(term, now)));
             return;
@@ -479,7 +508,14 @@ final class Replication {
     private void sendEntries(Progress progress, long now) {
         LogTail tail = state.tail();
         CatchUpPacer pacer = progress.pacer();
+        progress.pieces().pause();
         while (progress.windowOpen() && progress.next() <= tail.lastIndex()) {
+            PieceSender.Outcome pieces = progress.pieces().send(state, epoch, now);
+            if (pieces == PieceSender.Outcome.WAITS) {
+                return;
+            } else if (pieces == PieceSender.Outcome.SENT) {
+                continue;
+            }
             long bytesMax = Math.min(MESSAGE_BYTES, progress.roomBytes() / Progress.WINDOW_MESSAGES);
             boolean evicted = progress.next() <= tail.evictedTo();
             if (evicted && readBack(progress, 0).isEmpty()) {

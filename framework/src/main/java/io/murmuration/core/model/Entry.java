@@ -75,4 +75,9 @@ public record Entry(EntryId id, long timeMillis, Payload payload) {
         }
         return List.copyOf(entries.subList(0, count));
     }
+
+    /** {@return this entry without any result that the leader has logged with it} */
+    public Entry unevaluated() {
+        return new Entry(id, timeMillis, payload.unevaluated());
+    }
 }

@@ -14,6 +14,8 @@ public final class EvictedEntries {
     private static final long RECORD_INDEX_BYTES = 32;
 
     private static final long SPAN_BYTES = 64 << 10;
+    /** An entry that exceeds a message has its own span, so that its size is known before it is read. */
+    private static final long OWN_SPAN_BYTES = 128 << 10;
 
     /** The heap that a span takes here and in the Store. */
     private static final long SPAN_INDEX_BYTES = 192;
@@ -37,6 +39,7 @@ public final class EvictedEntries {
     public void add(long index, long term, long bytes, long indexBytes) {
         int end = marks.size() - 1;
         if (isEmpty()
+                || bytes > OWN_SPAN_BYTES
                 || end().term() != term
                 || end().bytes() - marks.get(end - 1).bytes() >= SPAN_BYTES) {
             add(new LogOutline.Span(index, index, term, bytes, indexBytes + SPAN_INDEX_BYTES));

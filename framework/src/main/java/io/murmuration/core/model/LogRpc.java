@@ -179,4 +179,65 @@ public sealed interface LogRpc extends Rpc {
      * @param sequence the message that was dropped
      */
     record LineageWanted(long term, long sequence) implements LogRpc {}
+
+    /**
+     * A part of the result of an entry that exceeds one message. Needs {@link FeatureLevel#KEPT_WORK}.
+     *
+     * @param previous the entry that precedes it
+     * @param timeMillis the entry's time, which tells it from that of a leader that was restored with its memory
+     * @param size the length of the whole result
+     */
+    record EntryPiece(
+            long term,
+            long sequence,
+            EntryId previous,
+            EntryId entry,
+            long timeMillis,
+            int size,
+            int offset,
+            Blocks bytes)
+            implements FromLeader {
+
+        /** Rejects bytes that lie outside a result. */
+        public EntryPiece {
+            if (offset < 0 || offset + bytes.size() > size || size > Payload.Evaluated.RESULT_BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "No result of " + size + " bytes has " + bytes.size() + " bytes at offset " + offset + ".");
+            }
+        }
+    }
+
+    /**
+     * The response to {@link EntryPiece}. It promises nothing, because pieces are held only in memory.
+     *
+     * @param index the entry's index
+     * @param bytes how much of the result the follower holds before the first gap
+     */
+    record PiecesHeld(long term, long sequence, long index, int bytes) implements LogRpc {}
+
+    /**
+     * Follows the last {@link EntryPiece}, and is answered like {@link AppendEntries}.
+     *
+     * @param append holds the entry without its result
+     */
+    record EntryEnd(AppendEntries append) implements FromLeader {
+
+        /** Rejects any other number of entries. */
+        public EntryEnd {
+            if (append.entries().size() != 1) {
+                throw new IllegalArgumentException(
+                        "Pieces make up one entry, not " + append.entries().size() + ".");
+            }
+        }
+
+        @Override
+        public long term() {
+            return append.term();
+        }
+
+        @Override
+        public long sequence() {
+            return append.sequence();
+        }
+    }
 }

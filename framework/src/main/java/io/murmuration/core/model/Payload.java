@@ -128,8 +128,12 @@ public sealed interface Payload {
     @SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the contents
     record Evaluated(Payload original, byte[] result) implements Payload {
 
-        /** The leader refuses a command with a larger result. */
-        public static final int RESULT_BYTES_MAX = 60 << 20;
+        /**
+         * The leader refuses a command with a larger result. A fold may write an entity of 16 MiB, 4 MiB of rows with
+         * their index entries, 4 MiB of events and a reply of 128 KiB. Its effects and timers have no limit of their
+         * own, so they get the 64 MiB of a default backlog. The rest is for keys and lengths.
+         */
+        public static final int RESULT_BYTES_MAX = 96 << 20;
 
         /** Rejects payloads that hold no command. */
         public Evaluated {

@@ -77,6 +77,27 @@ public final class WireSamples {
 
     /** One of each payload. */
     static List<Entry> entries() {
+        List<Entry> all = new ArrayList<>(withSchema());
+        for (Payload payload : List.of(
+                new Payload.Evaluated(new Payload.Tick(), new byte[] {1}),
+                new Payload.Evaluated(new Payload.Proposed(7, 1, 1, ADD), new byte[] {2, 3}),
+                new Payload.Evaluated(new Payload.Proposed(7, 2, 1, ADD), new byte[] {4}),
+                new Payload.Proposed(7, 3, 1, ADD))) {
+            all.add(new Entry(new EntryId(LARGE + all.size(), 3), 5, payload));
+        }
+        return all;
+    }
+
+    private static void putResults(Map<String, Rpc> bodies, EntryId last) {
+        Entry tick = new Entry(new EntryId(LARGE, 3), 5, new Payload.Tick());
+        bodies.put("AppendEntries of results", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
+        bodies.put(
+                "EntryPiece", new LogRpc.EntryPiece(3, 9, last, tick.id(), 5, 300, 200, Blocks.of(new byte[] {1, 2})));
+        bodies.put("PiecesHeld", new LogRpc.PiecesHeld(3, 9, LARGE, 202));
+        bodies.put("EntryEnd", new LogRpc.EntryEnd(new LogRpc.AppendEntries(3, 9, last, List.of(tick), 15, -7)));
+    }
+
+    private static List<Entry> withSchema() {
         List<Entry> all = new ArrayList<>(heldTimers());
         all.add(new Entry(new EntryId(LARGE + all.size(), 3), 5, new Payload.SchemaChanged("BLOCK orders.status ß")));
         return all;
@@ -181,7 +202,8 @@ public final class WireSamples {
         bodies.put("AppendEntries of level 3", new LogRpc.AppendEntries(3, 9, last, managedEntries(), 15));
         bodies.put("AppendEntries of level 5", new LogRpc.AppendEntries(3, 9, last, heldTimers(), 15));
         bodies.put("AppendEntries of level 7", new LogRpc.AppendEntries(3, 9, last, heldResult(), 15));
-        bodies.put("AppendEntries of a schema", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
+        bodies.put("AppendEntries of a schema", new LogRpc.AppendEntries(3, 9, last, withSchema(), 15));
+        putResults(bodies, last);
         bodies.put("Outcomes of level 3", new ClientRpc.Outcomes(GATEWAY_ID, 7, extendedOutcomes()));
         bodies.put("AppendEntries of one message", new LogRpc.AppendEntries(3, 9, last, together(), 15));
         bodies.put("AppendEntries as a probe", new LogRpc.AppendEntries(3, 1, EntryId.NONE, List.of(), 0));
@@ -361,7 +383,8 @@ public final class WireSamples {
         records.put("EntriesAppended of level 3", new StoreRecord.EntriesAppended(managedEntries()));
         records.put("EntriesAppended of level 5", new StoreRecord.EntriesAppended(heldTimers()));
         records.put("EntriesAppended of level 7", new StoreRecord.EntriesAppended(heldResult()));
-        records.put("EntriesAppended of a schema", new StoreRecord.EntriesAppended(entries()));
+        records.put("EntriesAppended of a schema", new StoreRecord.EntriesAppended(withSchema()));
+        records.put("EntriesAppended of results", new StoreRecord.EntriesAppended(entries()));
         records.put(
                 "PrefixDropped",
                 new StoreRecord.PrefixDropped(

@@ -40,6 +40,7 @@ final class Mutants {
         all.addAll(SnapshotMutants.keeping());
         all.addAll(SnapshotMutants.pulling());
         all.addAll(PipelineMutants.pipelining());
+        all.addAll(LargeEntryMutants.all());
         all.addAll(OtherMutants.store());
         all.addAll(JournalMutants.mark());
         all.addAll(OtherMutants.machine());

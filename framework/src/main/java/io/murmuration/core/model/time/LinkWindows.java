@@ -3,10 +3,38 @@ package io.murmuration.core.model.time;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The {@link LinkWindow}s that the groups of one node share, two for each other node. Thread-safe. */
+/** The {@link LinkWindow}s and {@link LargeEntryLine}s that the groups of one node share. Thread-safe. */
 public final class LinkWindows {
     private final Map<String, LinkWindow> entries = new HashMap<>();
     private final Map<String, LinkWindow> snapshots = new HashMap<>();
+    private final Map<String, LargeEntryLine> largeEntries = new HashMap<>();
+    private final LargeEntryLine applying = new LargeEntryLine();
+    private final int pieceBytesMax;
+
+    /** Only the size of a message limits a piece. */
+    public LinkWindows() {
+        this(Integer.MAX_VALUE);
+    }
+
+    /** For simulations, whose small entries should travel in pieces too. */
+    public LinkWindows(int pieceBytesMax) {
+        this.pieceBytesMax = pieceBytesMax;
+    }
+
+    /** The largest piece of an entry. */
+    public int pieceBytesMax() {
+        return pieceBytesMax;
+    }
+
+    /** The line of the entries that this node sends to another in pieces. */
+    public synchronized LargeEntryLine largeEntriesTo(String node) {
+        return largeEntries.computeIfAbsent(node, first -> new LargeEntryLine());
+    }
+
+    /** The line of the large entries that this node's Machines apply. */
+    public LargeEntryLine applying() {
+        return applying;
+    }
 
     /** The window of the entries that this node sends to another. */
     public synchronized LinkWindow entriesTo(String node) {

@@ -137,6 +137,16 @@ final class ScenarioFormatter {
             return what + " after " + append.previous() + ", commit " + append.commit() + " (term " + append.term()
                     + ")";
         }
+        if (rpc instanceof LogRpc.EntryPiece piece) {
+            return "result of " + piece.entry() + ", bytes " + piece.offset() + " to "
+                    + (piece.offset() + piece.bytes().size());
+        }
+        if (rpc instanceof LogRpc.PiecesHeld held) {
+            return "holds " + held.bytes() + " bytes of the result at " + held.index();
+        }
+        if (rpc instanceof LogRpc.EntryEnd end) {
+            return "from its pieces, " + log(end.append());
+        }
         if (rpc instanceof LogRpc.Matched reply) {
             return "matches up to " + reply.matched() + " (term " + reply.term() + ")";
         }

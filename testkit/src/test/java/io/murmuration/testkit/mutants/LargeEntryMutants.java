@@ -1,0 +1,24 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Planted bugs in the replication of entries that exceed a message. */
+final class LargeEntryMutants {
+    private static final String SOURCE = "large entries";
+    private static final String TEST = "io.murmuration.core.log.LargeEntryTest#";
+
+    private LargeEntryMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("a lost piece", SOURCE, "a follower logs a result with a gap")
+                        .patch("core/log/PieceAssembler.java", "nextClearBit(partial.held)", "length()")
+                        .caughtByUnitTest(TEST + "aLostPieceIsSentAgainWithoutTheOthers"),
+                Mutant.of("full log begins dry runs", SOURCE, "a queue of tiny commands exhausts the heap")
+                        .patch("core/log/Leader.java", "dryRun.addsResults()", "false")
+                        .caughtByUnitTest(TEST + "aFullLeaderBeginsNoDryRunUntilItsMachineHasCaughtUp"),
+                Mutant.of("follower has no room for a large entry", SOURCE, "the group commits nothing more")
+                        .patch("core/log/LogLimits.java", "(exempt ||", "(")
+                        .caughtByUnitTest(TEST + "aNewLeaderCommitsALargeEntryThatFillsTheLogsOfItsFollowers"));
+    }
+}
