@@ -30,6 +30,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.Rejects;
 import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityState;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.Serialization;
@@ -92,6 +94,7 @@ public class GroupCodec implements Codec {
     private final long actionShape;
     private final TypeParts typeParts;
     private final TypeShapes typeShapes;
+    private final List<String> droppable;
     private final StateTypes stateTypes;
     private final HashedParts parts;
     private final ValueForms valueForms;
@@ -120,8 +123,9 @@ public class GroupCodec implements Codec {
         fingerprints = new Fingerprints(cbor, types);
         replyShape = new ReplyShape(cbor, types).hash();
         actionShape = new ReplyShape(cbor, types, types.actions()).hash() ^ fingerprints.actionShape();
-        typeParts = new TypeParts(cbor, walked.classes());
         typeShapes = new TypeShapes(cbor, types, walked.classes());
+        typeParts = new TypeParts(cbor, walked.classes(), types, typeShapes);
+        droppable = serialization.system().settings().config().getStringList(TypeHistory.OVERRIDE);
         parts = new HashedParts(cbor.mapper(), cbor.aliases());
         valueForms = new ValueForms(cbor, types, parts);
         entities = types.hasEntities();
@@ -146,6 +150,7 @@ public class GroupCodec implements Codec {
         actionShape = other.actionShape;
         typeParts = other.typeParts;
         typeShapes = other.typeShapes;
+        droppable = other.droppable;
         stateTypes = other.stateTypes;
         parts = other.parts;
         valueForms = other.valueForms;
@@ -420,7 +425,8 @@ public class GroupCodec implements Codec {
 
     @Override
     public Set<String> types() {
-        return manifests.announced();
+        return Stream.concat(manifests.announced().stream(), typeParts.ofResults())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     @Override
@@ -444,9 +450,23 @@ public class GroupCodec implements Codec {
     }
 
     @Override
+    public Set<String> typeFingerprints() {
+        return typeParts.fingerprints();
+    }
+
+    @Override
+    public boolean mayDropFieldsOf(String fingerprint) {
+        return droppable.contains(fingerprint);
+    }
+
+    @Override
     public Set<String> partsOf(Encoded command) {
         if (command.serializer() != CborSerializer.IDENTIFIER) {
-            return Set.of(typeOf(command.manifest()));
+            Set<String> own = new HashSet<>(Set.of(typeOf(command.manifest())));
+            if (typeParts.hasFingerprints()) {
+                typeParts.collectFingerprints(decode(command), own);
+            }
+            return own;
         }
         Set<String> needed = Manifests.needed(typeOf(command.manifest()));
         typeParts.collect(decode(command), needed);

@@ -78,6 +78,7 @@ final class GroupTypes {
 
     private final Set<JavaType> rejections = new LinkedHashSet<>();
 
+    private final Set<String> tables = new LinkedHashSet<>();
     private boolean entities;
     final CarrierTypes carriers = new CarrierTypes();
 
@@ -119,6 +120,7 @@ final class GroupTypes {
     private void addKinds(Kinds kinds, Collection<Class<?>> commands) {
         kinds.all().stream().skip(1).forEach(kind -> addState(SealedTypes.classOf(kind.initial()), kind.initial()));
         kinds.rowTypes().forEach((table, type) -> {
+            tables.add(kinds.storedName(table));
             add(factory.constructType(type), "the row of the table " + table);
             states.add(factory.constructType(type));
         });
@@ -193,6 +195,15 @@ final class GroupTypes {
 
     Map<JavaType, String> bound() {
         return bound;
+    }
+
+    boolean isWithinBound(Class<?> type) {
+        return bound.keySet().stream().anyMatch(each -> each.isTypeOrSuperTypeOf(type));
+    }
+
+    /** The stored names of the tables. */
+    Set<String> tables() {
+        return tables;
     }
 
     Map<JavaType, String> wrapped() {

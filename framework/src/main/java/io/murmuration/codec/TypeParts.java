@@ -1,6 +1,8 @@
 package io.murmuration.codec;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import io.murmuration.actor.cbor.Aliases;
@@ -12,8 +14,11 @@ import io.murmuration.codec.cbor.Migration;
 import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
+import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.TypeHistory;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -37,11 +42,15 @@ final class TypeParts {
     /** What precedes the names of each type's parts. */
     private final Map<Class<?>, String> prefixes = new HashMap<>();
 
+    private final Map<Class<?>, String> fingerprints = new HashMap<>();
+    private final Set<String> tables;
+
     /**
      * A migration may rename the parts of any type within its class, and still reads the former ones. Such a type
      * therefore gets another prefix with each version, so that only members with the same migrations compare its parts.
      */
-    TypeParts(CborSerializer cbor, Set<Class<?>> types) {
+    TypeParts(CborSerializer cbor, Set<Class<?>> types, GroupTypes group, TypeShapes shapes) {
+        this.tables = group.tables();
         this.aliases = cbor.aliases();
         this.types = types;
         this.dataClasses =
@@ -59,6 +68,50 @@ final class TypeParts {
                     .distinct()
                     .forEach(type -> prefixes.computeIfPresent(type, (any, prefix) -> prefix + version));
         }
+        for (Class<?> type : group.hasEntities() ? shapes.described() : Set.<Class<?>>of()) {
+            boolean visible =
+                    !group.isWithinBound(type) && (type.isRecord() || type.isEnum() || dataClasses.contains(type));
+            boolean family = SealedTypes.isFamily(type) && Modifier.isAbstract(type.getModifiers());
+            if (!family
+                    && (!visible
+                            || !types.contains(type)
+                            || hasJacksonAnnotations(type)
+                            || ignoresUnknown(cbor, type))) {
+                fingerprints.put(type, TypeHistory.fingerprint(prefixOf(type), shapes.fieldsOf(type, !visible)));
+            }
+        }
+    }
+
+    /** The cause may also be a supertype, a mix-in or the mapper's configuration. */
+    private static boolean ignoresUnknown(CborSerializer cbor, Class<?> type) {
+        DeserializationConfig config = cbor.mapper().getDeserializationConfig();
+        var ignorals = config.getDefaultPropertyIgnorals(
+                type, config.introspectClassAnnotations(type).getClassInfo());
+        return !type.isEnum()
+                && (!config.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                        || (ignorals != null && ignorals.getIgnoreUnknown()));
+    }
+
+    /** What a member needs besides manifests and parts to use the results of this release. */
+    Stream<String> ofResults() {
+        return Stream.concat(fingerprints.values().stream(), tables.stream().map(StoredRelations::label));
+    }
+
+    Set<String> fingerprints() {
+        return Set.copyOf(fingerprints.values());
+    }
+
+    boolean hasFingerprints() {
+        return !fingerprints.isEmpty();
+    }
+
+    /** Adds those of the value's own class and its supertypes. */
+    void collectFingerprints(@Nullable Object value, Set<String> into) {
+        fingerprints.forEach((type, fingerprint) -> {
+            if (type.isInstance(value)) {
+                into.add(fingerprint);
+            }
+        });
     }
 
     /** The constants, permitted classes and components of the types, with their aliases. */
@@ -105,6 +158,7 @@ final class TypeParts {
 
     /** Adds the parts that a value uses. An empty {@code Optional} component is not written, so it is not used. */
     void collect(@Nullable Object value, Set<String> into) {
+        collectFingerprints(value, into);
         if (value instanceof Optional<?> optional) {
             collect(optional.orElse(null), into);
         } else if (value instanceof Map<?, ?> map) {
@@ -137,6 +191,10 @@ final class TypeParts {
     }
 
     private String name(Class<?> type, String part) {
-        return (prefixes.containsKey(type) ? prefixes.get(type) : aliases.stored(type)) + Codec.PART_SEPARATOR + part;
+        return prefixOf(type) + Codec.PART_SEPARATOR + part;
+    }
+
+    private String prefixOf(Class<?> type) {
+        return prefixes.containsKey(type) ? prefixes.get(type) : aliases.stored(type);
     }
 }

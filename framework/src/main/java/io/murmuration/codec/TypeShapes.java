@@ -45,6 +45,7 @@ final class TypeShapes {
 
     private final Aliases aliases;
     private final TypeFactory factory;
+    private final Set<Class<?>> described = new HashSet<>();
     private final SortedMap<String, String> shapes = new TreeMap<>();
     private final SortedMap<String, Integer> versions = new TreeMap<>();
 
@@ -56,9 +57,10 @@ final class TypeShapes {
         types.stored().forEach(root -> stored.addAll(ReachableClasses.from(root)));
         stored.removeIf(type -> LIBRARIES.stream().anyMatch(type.getName()::startsWith));
         for (Class<?> type : stored) {
-            boolean bound = types.bound().keySet().stream().anyMatch(each -> each.isTypeOrSuperTypeOf(type));
+            boolean bound = types.isWithinBound(type);
             if (bound || type.isRecord() || walked.contains(type) || type.isEnum() || type.isSealed()) {
                 shapes.put(aliases.stored(type), shapeOf(type, bound));
+                described.add(type);
             }
         }
         Set<String> names = stored.stream().map(Class::getName).collect(Collectors.toSet());
@@ -78,6 +80,23 @@ final class TypeShapes {
     /** Version 1 is left out, because data without a migration has that version too. */
     Map<String, Integer> versions() {
         return Collections.unmodifiableMap(versions);
+    }
+
+    Set<Class<?>> described() {
+        return described;
+    }
+
+    /** The fields of a type, and optionally of the types within it. Those of a library change with its version. */
+    String fieldsOf(Class<?> type, boolean nested) {
+        return (nested ? ReachableClasses.from(factory.constructType(type)).stream() : Stream.<Class<?>>of(type))
+                .filter(each -> described.contains(each) || vendorOf(each).equals(vendorOf(type)))
+                .map(each -> shapeOf(each, true))
+                .sorted()
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static List<String> vendorOf(Class<?> type) {
+        return Stream.of(type.getPackageName().split("\\.", -1)).limit(2).toList();
     }
 
     private String shapeOf(Class<?> type, boolean bound) {

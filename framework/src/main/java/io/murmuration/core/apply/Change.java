@@ -8,9 +8,11 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.spi.EntityState;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,20 @@ public record Change(
 
     public Reply reply() {
         return result.reply();
+    }
+
+    /** The application's values in the reply, timers, effects and events. */
+    public Stream<Encoded> messages() {
+        Encoded answer = reply() instanceof Reply.Replied replied && !replied.isVoid()
+                ? replied.value()
+                : reply() instanceof Reply.Declined declined ? declined.value() : null;
+        return Stream.concat(
+                Stream.ofNullable(answer), actions.stream().flatMap(each -> Stream.ofNullable(each.value())));
+    }
+
+    /** The edits that change or delete an entity or a row. */
+    public Stream<RowTable.Edit> valueEdits() {
+        return edits.stream().filter(edit -> edit.value() != null && CellKeys.holdsValue(edit.key()));
     }
 
     /** Why the caller does not get the value that the fold has returned, or null. */

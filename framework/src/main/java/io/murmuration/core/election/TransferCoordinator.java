@@ -34,6 +34,7 @@ final class TransferCoordinator {
 
     private final long earlyUntil;
     private List<Peer> replaying = List.of();
+    private List<Peer> yielding = List.of();
     private boolean preferred;
     private boolean leaving;
     private boolean stuckReported;
@@ -112,6 +113,8 @@ final class TransferCoordinator {
             wanted(wanted, now);
         } else if (step instanceof HandOverStep.Level level && level.to().equals(successor)) {
             campaign(level.to(), now);
+        } else if (step instanceof HandOverStep.Yielding known) {
+            yielding = known.voters();
         } else if (step instanceof HandOverStep.GivenUp && successor != null) {
             failed(now);
         }
@@ -168,7 +171,14 @@ final class TransferCoordinator {
     }
 
     private Optional<Peer> best(Collection<VoterStatus> heard) {
-        return SuccessorRule.furthest(lag.caughtUp(heard)).or(() -> SuccessorRule.furthest(heard));
+        List<VoterStatus> ready = lag.caughtUp(heard);
+        return SuccessorRule.furthest(notYielding(ready))
+                .or(() -> SuccessorRule.furthest(ready))
+                .or(() -> SuccessorRule.furthest(heard));
+    }
+
+    private List<VoterStatus> notYielding(Collection<VoterStatus> heard) {
+        return heard.stream().filter(voter -> !yielding.contains(voter.peer())).toList();
     }
 
     private void leave(Collection<VoterStatus> heard, long now) {
@@ -220,7 +230,8 @@ final class TransferCoordinator {
     private void transferAfterCatchUp(Collection<VoterStatus> heard, long now) {
         boolean hangs = state.stalls.machineHangs(now);
         Peer ready = lag.readySooner(heard, now).orElse(null);
-        Peer higherPriority = preference.now(lag.caughtUp(heard), now).orElse(null);
+        Peer higherPriority =
+                preference.now(notYielding(lag.caughtUp(heard)), now).orElse(null);
         if (state.cooldown.lasts(now)) {
             return;
         }

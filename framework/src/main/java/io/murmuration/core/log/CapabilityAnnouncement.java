@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -19,6 +20,7 @@ import java.util.regex.Pattern;
 record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVersion, Map<String, String> settings) {
 
     private static final String SETTING = "setting:";
+    private static final String YIELDS = "yields-to";
 
     private static final String LEVEL = "feature-level=";
     private static final Pattern LEVEL_NAME = Pattern.compile(LEVEL + "[0-9]{1,9}");
@@ -58,6 +60,22 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
             }
         }
         return new CapabilityAnnouncement(names, level, version, settings);
+    }
+
+    /** Identifies the releases that have these types. */
+    String release() {
+        return Integer.toHexString(new TreeSet<>(names).toString().hashCode());
+    }
+
+    /** The release to which the member has last tried to transfer its leadership, or empty. */
+    String yieldsTo() {
+        return settings.getOrDefault(YIELDS, "");
+    }
+
+    CapabilityAnnouncement yieldingTo(String release) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put(YIELDS, release);
+        return new CapabilityAnnouncement(names, featureLevel, machineVersion, all);
     }
 
     /** The set to send; empty if there is nothing to announce. */

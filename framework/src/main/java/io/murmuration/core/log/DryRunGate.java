@@ -3,6 +3,7 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +31,9 @@ final class DryRunGate {
         return waiting;
     }
 
-    DryRun request(List<Entry> entries) {
+    DryRun request(List<Entry> entries, VoterTypes voters) {
         waiting = true;
-        return new DryRun(++number, entries, continues, true);
+        return new DryRun(++number, entries, continues, true, voters);
     }
 
     void expectBy(long deadline) {

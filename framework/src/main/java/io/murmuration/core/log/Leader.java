@@ -64,6 +64,7 @@ final class Leader {
     private final AdminRequestDeduplicator deduplicator;
     private final LeadershipTransfer transfer;
     private final PeerTypeSupport versions;
+    private final Rollout rollout;
     private final SettingsCheck settings;
     private final Epoch epoch;
     private final long term;
@@ -105,6 +106,7 @@ final class Leader {
         this.deduplicator = new AdminRequestDeduplicator(state, term);
         this.versions = new PeerTypeSupport(state.settings());
         this.transfer = new LeadershipTransfer(state, replication, deduplicator, term);
+        this.rollout = new Rollout(state, replication, transfer, versions, term, at.nanos());
         append(List.of(new Entry(new EntryId(noOp, term), at.millis(), new NoOp())), at.nanos());
         replication.probeAll(at.nanos());
         this.askAt = at.nanos();
@@ -318,6 +320,8 @@ final class Leader {
             coordinator.order(node, message, at.nanos());
         } else if (own().equals(adminRequest.to()) && transfer.stays()) {
             coordinator.stay(node, message, at.nanos());
+        } else if (rollout.wouldReturn(adminRequest.to())) {
+            deduplicator.rule(node, message.which(), rollout.declined(adminRequest.to()));
         } else {
             transfer.ordered(node, message, adminRequest, at.nanos());
         }
@@ -387,7 +391,7 @@ final class Leader {
         while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin(now)) {
             if (!state.dryRuns() || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
                 append(takeBatch(Integer.MAX_VALUE), now);
-            } else if (dryRun.isWaiting()) {
+            } else if (dryRun.isWaiting() || rollout.holdsBack()) {
                 return;
             } else if (dryRun.addsResults()
                     && (isFull(0, now) || !state.limits().admitsResults())) {
@@ -395,7 +399,7 @@ final class Leader {
                 return;
             } else {
                 List<Entry> next = proposals.peek(state.tail().lastIndex(), term, BATCH_BYTES, DryRunGate.ENTRIES_MAX);
-                state.emit(new Effect.RunDry(dryRun.request(next)));
+                state.emit(new Effect.RunDry(dryRun.request(next, rollout.voters(now))));
                 dryRun.expectBy(
                         Deadline.after(now, DRY_RUN_TIMEOUTS * state.settings().timeoutNanos()));
             }
@@ -413,6 +417,8 @@ final class Leader {
         }
         if (result.first() != null) {
             proposals.addFirst(result.first(), millisAt(now));
+        } else if (result.successors() != null) {
+            rollout.deferred(result.successors(), now);
         } else {
             append(DryRunGate.decided(takeBatch(result.count()), result), now);
         }
@@ -448,6 +454,7 @@ final class Leader {
         } else if (message instanceof TypesKnown known) {
             CapabilityAnnouncement announcement = CapabilityAnnouncement.parse(known.types());
             versions.onAnnouncement(from, announcement.names());
+            rollout.announced(from, announcement);
             activation.announced(from, new Support(announcement.featureLevel(), announcement.machineVersion()), now);
             settings.announced(from, announcement.settings());
             activation.gate().announced(from, known.sequence(), now);
@@ -505,7 +512,8 @@ final class Leader {
         replication.wake(now);
         coordinator.wake(now);
         activation.step(now);
-        if (transfer.wake(now)) {
+        boolean retries = rollout.wake(now);
+        if (transfer.wake(now) || retries) {
             flush(now);
         }
         if (dryRun.resumes(now)) {
@@ -523,6 +531,7 @@ final class Leader {
 
     long wakeAt() {
         long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), coordinator.wakeAt()), transfer.wakeAt());
+        at = Deadline.earlier(at, rollout.wakeAt());
         return Deadline.earlier(Deadline.earlier(at, dryRun.wakeAt()), activation.wakeAt());
     }
 

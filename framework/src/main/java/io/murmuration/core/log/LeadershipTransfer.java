@@ -88,6 +88,13 @@ final class LeadershipTransfer {
         }
     }
 
+    /** Starts a transfer to a voter, without an admin request. */
+    void toVoter(String node, long now) {
+        if (phase == Phase.IDLE) {
+            ask(node, now);
+        }
+    }
+
     /** Handles Election's choice of a target. Election can also start a transfer this way. */
     void step(HandOverStep step, long now) {
         if (step instanceof HandOverStep.Chosen chosen) {

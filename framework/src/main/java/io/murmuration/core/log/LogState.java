@@ -30,7 +30,7 @@ final class LogState {
     private final CompactedPrefix prefix;
     private final FoldedEntries folded;
     private final Members founded;
-    private final Set<String> announcement;
+    private Set<String> announcement;
     private final StartupCatchUp startup = new StartupCatchUp();
     private final ForkCheck forks;
     private final MetadataWrites metadata;
@@ -78,6 +78,12 @@ final class LogState {
     /** What this node announces to each leader; see {@link CapabilityAnnouncement}. */
     Set<String> announcement() {
         return announcement;
+    }
+
+    /** Tells later leaders that a release cannot read this node's results. */
+    void yieldTo(String release) {
+        announcement = Set.copyOf(
+                CapabilityAnnouncement.of(settings).yieldingTo(release).toNames());
     }
 
     LogLimits limits() {

@@ -5,11 +5,11 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
-import java.util.Collections;
+import io.murmuration.core.model.VoterTypes;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -31,7 +31,7 @@ final class PeerTypeSupport {
 
     /** A member has announced the names that its version knows. */
     void onAnnouncement(Peer peer, Set<String> names) {
-        Set<String> lacks = new HashSet<>();
+        Set<String> lacks = new TreeSet<>();
         for (String name : own) {
             if (!names.contains(name) && lists(names, name)) {
                 lacks.add(name);
@@ -42,6 +42,10 @@ final class PeerTypeSupport {
         } else {
             lacking.put(peer, lacks);
         }
+    }
+
+    Set<String> lackedBy(Peer peer) {
+        return lacking.getOrDefault(peer, Set.of());
     }
 
     /** A part says nothing about a member that does not list its type: an older build, or the type was renamed. */
@@ -64,7 +68,9 @@ final class PeerTypeSupport {
     }
 
     private boolean have(Members members, Set<String> used, Predicate<Peer> responsive) {
-        Predicate<Peer> able = peer -> Collections.disjoint(lacking.getOrDefault(peer, Set.of()), used);
+        // Another fingerprint may as well be a newer one.
+        Predicate<Peer> able =
+                peer -> used.stream().filter(lackedBy(peer)::contains).allMatch(VoterTypes::isFingerprint);
         return Quorum.reached(members, able) && members.everyone().allMatch(able.or(responsive.negate()));
     }
 }

@@ -157,7 +157,8 @@ public interface Codec {
     /**
      * Returns the types that {@link #knows} checks against, for comparison with other versions of the application.
      *
-     * @return their manifests, excluding types that have their own serializer
+     * @return their manifests, excluding types that have their own serializer, and for entities also the tables and
+     *     {@link #typeFingerprints}
      */
     default Set<String> types() {
         return Set.of();
@@ -356,6 +357,28 @@ public interface Codec {
      */
     default Map<String, Integer> migrationVersions() {
         return Map.of();
+    }
+
+    /**
+     * Describes the stored types of entities whose parts cannot be compared, because a serializer or annotations decide
+     * what is written. {@link #types} and {@link #partsOf} include them.
+     *
+     * @return for each such type its name, a tilde and a hash of its fields
+     * @since 0.5.0
+     */
+    default Set<String> typeFingerprints() {
+        return Set.of();
+    }
+
+    /**
+     * Returns whether the operator allows this release to overwrite the values of a newer one.
+     *
+     * @param fingerprint one of that release's {@link #typeFingerprints}
+     * @return true if the fields that only that release knows may be lost
+     * @since 0.5.0
+     */
+    default boolean mayDropFieldsOf(String fingerprint) {
+        return false;
     }
 
     /** Thrown when a value cannot be encoded or decoded. */

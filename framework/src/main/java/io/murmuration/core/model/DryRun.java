@@ -13,8 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param entries the entries that would follow the end of the log; at least one
  * @param continues whether the log ends with the entries of the previous result
  * @param mayPrepend whether the result may ask for another entry first
+ * @param voters what the other voters can read
  */
-public record DryRun(long number, List<Entry> entries, boolean continues, boolean mayPrepend) {
+public record DryRun(long number, List<Entry> entries, boolean continues, boolean mayPrepend, VoterTypes voters) {
+
+    /** A request in a group whose voters run the same release. */
+    public DryRun(long number, List<Entry> entries, boolean continues, boolean mayPrepend) {
+        this(number, entries, continues, mayPrepend, VoterTypes.EQUAL);
+    }
     /** A request whose entries have their final indices. */
     public DryRun(long number, List<Entry> entries, boolean continues) {
         this(number, entries, continues, false);
@@ -31,12 +37,17 @@ public record DryRun(long number, List<Entry> entries, boolean continues, boolea
 
     /** Creates the result for the first {@code count} entries. */
     public Result result(int count, Map<Long, Payload> replaced) {
-        return new Result(entries.get(0).term(), number, count, replaced, null);
+        return new Result(entries.get(0).term(), number, count, replaced, null, null);
     }
 
     /** Creates the result that has folded nothing, because another entry must precede these. */
     public Result after(Payload first) {
-        return new Result(entries.get(0).term(), number, 0, Map.of(), first);
+        return new Result(entries.get(0).term(), number, 0, Map.of(), first, null);
+    }
+
+    /** Creates the result that leaves the entries in the queue, for one of these voters or for a later request. */
+    public Result deferredTo(List<String> successors) {
+        return new Result(entries.get(0).term(), number, 0, Map.of(), null, successors);
     }
 
     /**
@@ -44,14 +55,16 @@ public record DryRun(long number, List<Entry> entries, boolean continues, boolea
      *
      * @param count how many of the entries were folded and may be appended
      * @param replaced by index, the {@link Payload.Aborted} or {@link Payload.Held} to log in place of an entry
-     * @param first the entry to put at the head of the queue if the count is 0, and otherwise null
+     * @param first the entry to put at the head of the queue if the count is 0, or null
+     * @param successors null unless the entries are deferred; then the voters that should lead instead, if any
      */
     public record Result(
             long term,
             long number,
             int count,
             Map<Long, Payload> replaced,
-            @Nullable Payload first) {
+            @Nullable Payload first,
+            @Nullable List<String> successors) {
         /** Copies the map in index order, so that a trace prints it alike in every JVM. */
         public Result {
             replaced = replaced.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(replaced));

@@ -5,9 +5,15 @@ public final class IndexNotReady extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
     private final String awaited;
+    private final String relation;
 
     private IndexNotReady(String awaited, String message) {
+        this(awaited, "", message);
+    }
+
+    private IndexNotReady(String awaited, String relation, String message) {
         super(message);
+        this.relation = relation;
         this.awaited = awaited;
     }
 
@@ -20,7 +26,12 @@ public final class IndexNotReady extends IllegalStateException {
     public static RuntimeException undeclaredOn(String members, String relation) {
         String label = StoredRelations.label(relation);
         String message = "The " + label + " is not declared on " + members + ". " + Refusals.NOT_ON_ALL_MEMBERS;
-        return Refusals.of(message, new IndexNotReady("the " + label, message));
+        return Refusals.of(message, new IndexNotReady("the " + label, relation, message));
+    }
+
+    /** The table or kind that a member lacks, or empty. */
+    public String relation() {
+        return relation;
     }
 
     /** What a timer waits for. */

@@ -29,6 +29,8 @@ public record SchemaChange(Step step, String target, String detail) {
     public enum Step {
         /** Replaces the description, and discards the indices that it lacks. */
         DESCRIBE,
+        /** Adds the fingerprints in the detail to the {@link TypeHistory}. */
+        ADOPT,
         /** Begins to build an index. */
         BEGIN,
         /** Indexes the next rows. */
@@ -79,6 +81,7 @@ public record SchemaChange(Step step, String target, String detail) {
         IndexStates indices = IndexStates.read(cells);
         switch (step) {
             case DESCRIBE -> describe(writer, indices);
+            case ADOPT -> adopt(writer);
             case BEGIN -> {
                 String name = Objects.requireNonNull(StoredSchema.read(cells))
                         .indices()
@@ -133,6 +136,13 @@ public record SchemaChange(Step step, String target, String detail) {
                 begin(writer, Relation.named(name), id);
             }
         });
+    }
+
+    private void adopt(CellWriter writer) {
+        StoredSchema schema = Objects.requireNonNull(StoredSchema.read(writer.cells()));
+        writer.set(
+                StoredSchema.key(),
+                schema.with(schema.history().adopting(detail.lines().toList())).text());
     }
 
     private static void begin(CellWriter writer, Relation relation, String id) {

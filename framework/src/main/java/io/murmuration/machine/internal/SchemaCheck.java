@@ -138,7 +138,7 @@ public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kind
                 relations.put(name, new Part(part.owner(), part.type(), List.of()));
             }
         });
-        return declared.with(relations, stored.dropped());
+        return declared.with(relations, stored.dropped()).with(stored.history());
     }
 
     /** A type may change its name legitimately, as when it joins a sealed interface, so a value decides. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param feed the feed's type and retention, or empty
  * @param dropped the relations whose data was deleted on purpose. Their names cannot be used again
  * @param imported whether a tool has written the data from its current form, and no node has served it yet
+ * @param history the fingerprints of the types that are not written by their fields alone
  */
 public record StoredSchema(
         Map<String, Part> relations,
@@ -26,7 +27,8 @@ public record StoredSchema(
         Map<String, Integer> migrations,
         String feed,
         Set<String> dropped,
-        boolean imported) {
+        boolean imported,
+        TypeHistory history) {
     private static final String VERSION = "1";
 
     /**
@@ -72,6 +74,7 @@ public record StoredSchema(
         Map<String, String> shapes = new TreeMap<>();
         Map<String, Integer> migrations = new TreeMap<>();
         Set<String> dropped = new TreeSet<>();
+        Map<String, List<String>> hashes = new TreeMap<>();
         String feed = "";
         boolean imported = false;
         for (String line : lines.subList(1, lines.size())) {
@@ -82,13 +85,15 @@ public record StoredSchema(
                             fields.get(1), new Part(fields.get(2), fields.get(3), fields.subList(4, fields.size())));
                 case "type/3" -> shapes.put(fields.get(1), fields.get(2));
                 case "migration/3" -> migrations.put(fields.get(1), Integer.parseInt(fields.get(2)));
+                case "fingerprints/3" ->
+                    hashes.put(fields.get(1), List.of(fields.get(2).split(" ", -1)));
                 case "dropped/2" -> dropped.add(fields.get(1));
                 case "feed/2" -> feed = fields.get(1);
                 case "imported/1" -> imported = true;
                 default -> throw new IllegalArgumentException("The stored schema has a malformed line: " + line);
             }
         }
-        return new StoredSchema(relations, shapes, migrations, feed, dropped, imported);
+        return new StoredSchema(relations, shapes, migrations, feed, dropped, imported, new TypeHistory(hashes));
     }
 
     /** The stored form. */
@@ -100,6 +105,7 @@ public record StoredSchema(
         });
         shapes.forEach((name, shape) -> line(text, "type", name, shape));
         migrations.forEach((name, version) -> line(text, "migration", name, version.toString()));
+        history.hashes().forEach((type, hashes) -> line(text, "fingerprints", type, String.join(" ", hashes)));
         dropped.forEach(name -> line(text, "dropped", name));
         line(text, "feed", feed);
         return imported ? text + "\nimported" : text.toString();
@@ -114,12 +120,17 @@ public record StoredSchema(
 
     /** The same description for data that a tool has written. */
     public StoredSchema asImported() {
-        return new StoredSchema(relations, shapes, migrations, feed, dropped, true);
+        return new StoredSchema(relations, shapes, migrations, feed, dropped, true, history);
     }
 
     /** The same description with other relations. */
     public StoredSchema with(Map<String, Part> live, Set<String> gone) {
-        return new StoredSchema(live, shapes, migrations, feed, gone, imported);
+        return new StoredSchema(live, shapes, migrations, feed, gone, imported, history);
+    }
+
+    /** The same description with another history. */
+    public StoredSchema with(TypeHistory other) {
+        return new StoredSchema(relations, shapes, migrations, feed, dropped, imported, other);
     }
 
     /** The relation of each index, by its id. */

@@ -57,7 +57,7 @@ final class AvailabilityMutants {
     static List<Mutant> plannedWork() {
         return List.of(
                 Mutant.of("leads before it has replayed", SOURCE, "callers wait for the new leader's replay")
-                        .patch(COORDINATOR, "preference.now(lag.caughtUp(heard)", "preference.now(heard")
+                        .patch(COORDINATOR, "notYielding(lag.caughtUp(heard))", "notYielding(heard)")
                         .withFaults("PLANNED_WORK", "PRIORITIES")
                         .caughtBy("NO_PLANNED_OUTAGE")
                         .from(63),

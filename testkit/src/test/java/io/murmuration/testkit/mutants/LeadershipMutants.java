@@ -109,10 +109,10 @@ final class LeadershipMutants {
                                 "priority transfer during a replay",
                                 "thesis 3.10",
                                 "callers wait for the new leader's replay")
-                        .patch(file, "preference.now(lag.caughtUp(heard)", "preference.now(heard")
+                        .patch(file, "notYielding(lag.caughtUp(heard))", "notYielding(heard)")
                         .caughtByUnitTest(test + "higherPriorityVoterTakesOverOnlyAfterItsReplay"),
                 Mutant.of("successor chosen during a replay", "thesis 3.10", "callers wait for the new leader's replay")
-                        .patch(file, "furthest(lag.caughtUp(heard))", "furthest(heard)")
+                        .patch(file, "ready = lag.caughtUp(heard)", "ready = List.copyOf(heard)")
                         .caughtByUnitTest(test + "voterThatIsStillReplayingIsTheLastChoiceOfASuccessor"));
     }
 }

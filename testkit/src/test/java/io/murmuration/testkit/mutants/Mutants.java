@@ -83,6 +83,7 @@ final class Mutants {
         all.addAll(EntityMutants.writing());
         all.addAll(IndexMutants.all());
         all.addAll(SchemaMutants.all());
+        all.addAll(RolloutMutants.all());
         all.addAll(FeedMutants.all());
         all.addAll(PurgeMutants.all());
         all.addAll(EntityMutants.recovery());

@@ -9,6 +9,7 @@ import io.murmuration.core.apply.leader.RefusalOutcome;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.testkit.replay.Application.Trait;
@@ -118,7 +119,7 @@ final class FailureOutcomesTest {
     private static String instructionFor(FailureCause cause) {
         return switch (cause) {
             case BACKLOG_FULL -> "emit other, send c, send c";
-            case KEYS_FULL, UPGRADE_PENDING -> "reply done";
+            case KEYS_FULL, UPGRADE_PENDING, RELEASES_DIFFER -> "reply done";
             case NO_MEMORY -> "fill text 3";
             case INDEX_NOT_READY -> "texts";
             case SENT_TOO_LARGE -> "send c > *5000";
@@ -144,6 +145,10 @@ final class FailureOutcomesTest {
         leader.beforeDryRun = payload -> {
             if (cause == FailureCause.NO_MEMORY && Lines.of(payload).contains(marker)) {
                 leader.fillHeap(130);
+            } else if (cause == FailureCause.RELEASES_DIFFER
+                    && Lines.of(payload).contains(marker)) {
+                var other = new VoterTypes.Voter("n2", leader.application.codec.types(), Set.of(), true);
+                leader.voters = new VoterTypes(List.of(other), List.of(), false, true);
             } else if (cause == FailureCause.UPGRADE_PENDING
                     && Lines.of(payload).contains(marker)) {
                 leader.beforeDryRun = any -> {};
@@ -212,6 +217,7 @@ final class FailureOutcomesTest {
                 leader.elect();
             }
             case NO_MEMORY -> leader.fillHeap(0);
+            case RELEASES_DIFFER -> leader.voters = VoterTypes.EQUAL;
             case INDEX_NOT_READY -> leader.activate(FeatureLevel.LATEST, 1);
             default -> leader.application.removed = instructionFor(cause);
         }

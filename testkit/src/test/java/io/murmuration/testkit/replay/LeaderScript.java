@@ -21,6 +21,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.storage.NotedResults;
@@ -58,6 +59,8 @@ final class LeaderScript {
 
     /** Runs before the dry run of each batch, with its first payload. */
     Consumer<Payload> beforeDryRun = payload -> {};
+
+    VoterTypes voters = VoterTypes.EQUAL;
 
     long session;
     long sequence;
@@ -264,7 +267,7 @@ final class LeaderScript {
                 .mapToObj(at -> entry(at, queue.get(at)))
                 .toList();
         replica.dryRun = null;
-        replica.tell(new MachineMessage.RunDry(new DryRun(log.entries.size(), batch, continues, true)));
+        replica.tell(new MachineMessage.RunDry(new DryRun(log.entries.size(), batch, continues, true, voters)));
         continues = true;
         DryRun.Result result = replica.dryRun;
         if (result.first() != null) {

@@ -219,6 +219,7 @@ final class DryRuns {
         long usedMax = memory.usedBytes() + Machine.SLICE_ROW_BYTES;
         int count = 0;
         long resultBytes = 0;
+        ReleaseGuard releases = new ReleaseGuard(speculative.state, next);
         while (count < next.entries().size()
                 && copy != null
                 && resultBytes < RESULT_BYTES_MAX
@@ -236,7 +237,13 @@ final class DryRuns {
                 }
                 continue;
             }
-            SpeculativeState.Decision decision = speculative.advance(entry, keyBytesMax);
+            SpeculativeState.Decision decision;
+            try {
+                decision = speculative.advance(entry, keyBytesMax, releases);
+            } catch (ReleaseGuard.Postponed postponed) {
+                dropIfModified(speculative);
+                return count == 1 ? postponed.result : next.result(count - 1, replaced);
+            }
             Payload evaluated = speculative.takeEvaluated(entry.payload());
             if (evaluated != null) {
                 replaced.put(entry.index(), evaluated);
@@ -246,15 +253,20 @@ final class DryRuns {
             } else if (decision != null) {
                 replaced.put(entry.index(), decision.payload());
                 report(decision);
-                // The refused fold may have modified the copy. An empty state can also have become mutable since.
-                boolean folded = decision.refusal().cause() != FailureCause.KEYS_FULL;
-                if (folded && (speculative.mutable || !blueprint.codec().looksImmutable(speculative.state.state()))) {
-                    dropCopy();
-                    tainted = speculative.state;
+                if (decision.refusal().cause() != FailureCause.KEYS_FULL) {
+                    dropIfModified(speculative);
                 }
             }
         }
         return next.result(count, replaced);
+    }
+
+    /** A discarded fold may have modified the copy. An empty state can also have become mutable since. */
+    private void dropIfModified(SpeculativeState speculative) {
+        if (speculative.mutable || !blueprint.codec().looksImmutable(speculative.state.state())) {
+            dropCopy();
+            tainted = speculative.state;
+        }
     }
 
     private void report(SpeculativeState.Decision decision) {

@@ -23,6 +23,8 @@ public enum FailureCause {
     INDEX_NOT_READY(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     /** The command of a machine version has failed, and no other may overtake it. */
     UPGRADE_PENDING(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
+    /** A voter cannot read the result, or the leader would drop the fields of a newer release. */
+    RELEASES_DIFFER(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     SENT_TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** This release cannot read a stored command or effect. The delivery of an effect fails before any dry run. */
     UNREADABLE(EXEMPT, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),

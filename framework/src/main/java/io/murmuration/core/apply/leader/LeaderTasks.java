@@ -131,7 +131,8 @@ public final class LeaderTasks {
 
     /** Another node reports the entities that its release cannot decode. */
     public void cannotRead(Peer from, List<String> keys, long now) {
-        if (state.members().contains(from)) {
+        // A learner applies a logged result without decoding it, and never leads.
+        if (state.logsResults() ? state.members().votes(from) : state.members().contains(from)) {
             withheld.reported(from.node(), keys, now);
         }
     }
@@ -171,7 +172,10 @@ public final class LeaderTasks {
 
     /** Log requests a dry run. */
     public void dryRun(DryRun request) {
-        dryRuns.requested(request);
+        if (relations != null) {
+            request.voters().silent().forEach(relations::forget);
+        }
+        dryRuns.requested(withheld.withoutReporters(request));
     }
 
     /** The job of {@link LeaderPort#copy} has ended. Returns the Machine's effects, because folding resumes. */

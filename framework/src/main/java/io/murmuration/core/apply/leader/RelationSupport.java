@@ -53,6 +53,11 @@ final class RelationSupport {
         announced.put(from, new Announced(message.relations(), Deadline.after(now, VALID_NANOS)));
     }
 
+    /** A voter has stopped. */
+    void forget(Peer voter) {
+        announced.remove(voter);
+    }
+
     /** Called before each dry run. {@code leads} says whether this leader has applied the first entry of its term. */
     void step(boolean leads, long now) {
         if (!schema.isStored()) {

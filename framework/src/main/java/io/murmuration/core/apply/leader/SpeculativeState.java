@@ -66,14 +66,15 @@ final class SpeculativeState {
      * @param keyBytesMax the size at which new idempotency keys are refused, or 0
      */
     @Nullable
-    Decision advance(Entry entry, long keyBytesMax) {
+    Decision advance(Entry entry, long keyBytesMax, ReleaseGuard releases) {
         evictReplies();
         PreparedEntry next = PreparedEntry.of(entry, state);
         Refusal refusal;
         try {
-            refusal = applyIfAdmitted(next, keyBytesMax);
+            refusal = applyIfAdmitted(next, keyBytesMax, releases);
         } catch (FoldFailed failure) {
             refusal = admission.refusalOf(next, failure);
+            releases.postponeIfOfNewTable(refusal);
         }
         if (refusal == null) {
             return null;
@@ -138,7 +139,7 @@ final class SpeculativeState {
         return written == null ? payload : new Payload.Evaluated(payload, written.bytes());
     }
 
-    private @Nullable Refusal applyIfAdmitted(PreparedEntry next, long keyBytesMax) {
+    private @Nullable Refusal applyIfAdmitted(PreparedEntry next, long keyBytesMax, ReleaseGuard releases) {
         if (next.command() == null) {
             apply(next, null);
             return null;
@@ -151,6 +152,7 @@ final class SpeculativeState {
         }
         Change change = state.evaluator().evaluate(next);
         refusal = admission.check(next, change);
+        refusal = refusal == null ? releases.check(next, change) : refusal;
         if (refusal == null) {
             apply(next, state.logsResults() ? logged(next, change) : change);
         }

@@ -1,7 +1,9 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.spi.EntityRefused;
 import java.util.HashSet;
@@ -30,6 +32,23 @@ final class WithheldEntities {
         if (!reports.isEmpty()) {
             reports.values().removeIf(report -> Deadline.due(report.expiresAt(), now));
         }
+    }
+
+    /** A voter that already holds entities which it cannot read must neither lead nor hold up the other entities. */
+    DryRun withoutReporters(DryRun request) {
+        if (reports.isEmpty()) {
+            return request;
+        }
+        VoterTypes all = request.voters();
+        List<VoterTypes.Voter> others = all.differing().stream()
+                .filter(voter -> !reports.containsKey(voter.node()))
+                .toList();
+        return new DryRun(
+                request.number(),
+                request.entries(),
+                request.continues(),
+                request.mayPrepend(),
+                new VoterTypes(others, all.silent(), all.incomplete(), all.mayDefer()));
     }
 
     /** Throws {@link EntityRefused} if a member cannot read the entity. */

@@ -5,12 +5,16 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityState;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Describes a release of a machine of entities. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
@@ -33,7 +37,19 @@ public final class DeclaredSchema {
                         ? ""
                         : codec.storedName(feed.type()) + " " + feed.time().toMillis() + " " + feed.bytes(),
                 Set.of(),
-                false);
+                false,
+                TypeHistory.EMPTY.adopting(fingerprints(kinds, codec)));
+    }
+
+    private static List<String> fingerprints(Kinds kinds, Codec codec) {
+        List<String> all = new ArrayList<>(codec.typeFingerprints());
+        if (!codec.typeShapes().isEmpty()) {
+            all.add(TypeHistory.fingerprint(
+                    TypeHistory.RELEASE,
+                    kinds.relations() + " " + new TreeMap<>(codec.typeShapes())
+                            + new TreeMap<>(codec.migrationVersions())));
+        }
+        return all;
     }
 
     private static Map<String, String> bounded(Map<String, String> shapes) {

@@ -20,6 +20,7 @@ import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
@@ -72,6 +73,7 @@ public final class ReplicaSchema {
             boolean stored,
             boolean current,
             @Nullable PendingUpgrade upgrade,
+            TypeHistory.Standing types,
             Map<String, String> indices,
             Set<String> dropping,
             Set<String> dropped,
@@ -118,7 +120,10 @@ public final class ReplicaSchema {
         }
         reset.forEach(id -> resetAt.put(id, index));
         mismatched.removeAll(reset);
-        if (change.step() == Step.DESCRIBE || change.step() == Step.DROP || change.isOfUpgrade()) {
+        if (change.step() == Step.DESCRIBE
+                || change.step() == Step.DROP
+                || change.step() == Step.ADOPT
+                || change.isOfUpgrade()) {
             comparison = null;
         } else if (change.step() == Step.ERASE) {
             undeclaredData = null;
@@ -244,6 +249,7 @@ public final class ReplicaSchema {
                     stored,
                     stored && check.next().text().equals(check.stored().text()),
                     PendingUpgrade.in(store.table()),
+                    check.stored().history().standingOf(check.declared().history()),
                     check.declared().indices(),
                     dropping,
                     check.stored().dropped(),
@@ -311,6 +317,11 @@ public final class ReplicaSchema {
     /** Whether that is this release's. */
     public boolean isCurrent() {
         return comparison().current();
+    }
+
+    /** How this release's fingerprints differ from the stored ones. */
+    public TypeHistory.Standing types() {
+        return comparison().types();
     }
 
     /** The relations that this release asks to drop, and that are still there. */

@@ -4,9 +4,11 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.election.ElectionSettings;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.profile.JournalProfile;
 import io.murmuration.testkit.sim.profile.NodeLimits;
 import java.time.Duration;
@@ -104,6 +106,11 @@ public interface Environment {
     /** The release of the state machine that a node's current process runs. */
     default StateMachine<?> machine(SimNode node) {
         return node.group().machine();
+    }
+
+    /** The codec of that release. */
+    default Codec codec(SimNode node) {
+        return new Redeployment(node.group().codec(), node.release());
     }
 
     /** Creates the runner of a new replica's effect handlers, or returns null if there are none. */

@@ -20,6 +20,7 @@ import io.murmuration.core.log.Effect.Committed;
 import io.murmuration.core.log.LogSettings;
 import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.model.Recovered;
@@ -29,7 +30,6 @@ import io.murmuration.core.model.StartingPoint;
 import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.core.snapshot.Snapshots;
 import io.murmuration.machine.StateMachine;
-import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.model.SimGroup;
 import io.murmuration.testkit.sim.profile.NodeLimits;
@@ -168,7 +168,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
             StartingPoint point,
             @Nullable Image<?> newest,
             @Nullable SimTables tables) {
-        Redeployment codec = new Redeployment(node.group().codec(), node.release());
+        Codec codec = node.environment().codec(node);
         StateMachine<S> observed = observed(results == null ? application : results.in(application));
         Blueprint<S> blueprint = new Blueprint<>(
                         replica.group(),
@@ -228,7 +228,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 environment.limits().tailBytesMax(),
                 environment.replacesLost(),
                 command -> true,
-                Set.of(),
+                machine.blueprint().codec().types(),
                 new Capabilities(
                         environment.featureLevel(node),
                         Set.of(),

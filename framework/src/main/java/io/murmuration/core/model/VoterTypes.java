@@ -1,0 +1,32 @@
+package io.murmuration.core.model;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What the leader knows about the releases of the other voters when it requests a dry run.
+ *
+ * @param differing the responsive voters that lack any of its types
+ * @param silent the voters that count as stopped
+ * @param incomplete whether a voter may still announce its types to this new leader
+ * @param mayDefer whether commands may wait for a leadership transfer. Otherwise they are refused
+ */
+public record VoterTypes(List<Voter> differing, List<Peer> silent, boolean incomplete, boolean mayDefer) {
+
+    /** All voters read whatever the leader writes. */
+    public static final VoterTypes EQUAL = new VoterTypes(List.of(), List.of(), false, false);
+
+    /** Whether a name is one of {@link Codec#typeFingerprints}. */
+    public static boolean isFingerprint(String name) {
+        return name.indexOf('~') >= 0;
+    }
+
+    /**
+     * A voter with another release.
+     *
+     * @param lacks names from the leader's {@link Codec#types} and {@link Codec#typeParts}
+     * @param fingerprints its own {@link Codec#typeFingerprints}
+     * @param yields whether its own results have been unreadable for a release that still runs
+     */
+    public record Voter(String node, Set<String> lacks, Set<String> fingerprints, boolean yields) {}
+}

@@ -1,0 +1,213 @@
+package io.murmuration.testkit.sim.scenario;
+
+import io.murmuration.actor.Wire;
+import io.murmuration.core.election.ElectionSettings;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.ElectionRpc;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.admin.AdminRequest;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.check.QuiescenceChecker;
+import io.murmuration.testkit.sim.check.RaftChecker;
+import io.murmuration.testkit.sim.engine.EngineGroup;
+import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.model.SimCall;
+import io.murmuration.testkit.sim.model.SimGroup;
+import io.murmuration.testkit.sim.node.ActorKind;
+import io.murmuration.testkit.sim.node.Message;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.TableProfile;
+import io.murmuration.testkit.sim.node.Trace;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.NodeLimits;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Three members whose releases know different types. Each announces its own, as the production codec does. */
+final class MixedReleases extends EngineGroup {
+
+    static final Duration T = Duration.ofMillis(500);
+
+    /** The node with the highest priority from its next start on, or null. */
+    SimNode preferred;
+
+    /** The node whose announcements take half an election timeout, or null. */
+    SimNode slow;
+
+    /** Whether no leadership transfer succeeds. */
+    boolean losesCampaigns;
+
+    private final ScenarioCalls calls = new ScenarioCalls();
+    private final Map<SimNode, Release> deployed = new HashMap<>();
+    private final RaftChecker checker;
+    private final TableProfile tables;
+
+    /** All releases share their classes, so a value names the type that it needs. */
+    interface Typed {
+        String type();
+    }
+
+    /** The fingerprint is that of all {@link Typed} values. */
+    record Release(StateMachine<?> machine, Set<String> types, String fingerprint, boolean dropsFields) {}
+
+    private record ReleaseCodec(Codec shared, Release release) implements Codec {
+        @Override
+        public Encoded encode(Object value) {
+            return shared.encode(value);
+        }
+
+        @Override
+        public Object decode(Encoded encoded) {
+            return shared.decode(encoded);
+        }
+
+        @Override
+        public Set<String> types() {
+            return Stream.concat(release.types().stream(), Stream.of(release.fingerprint()))
+                    .collect(Collectors.toSet());
+        }
+
+        @Override
+        public Map<String, String> typeShapes() {
+            return Map.of("all", new TreeSet<>(types()).toString());
+        }
+
+        @Override
+        public Set<String> typeFingerprints() {
+            return Set.of(release.fingerprint());
+        }
+
+        @Override
+        public boolean mayDropFieldsOf(String fingerprint) {
+            return release.dropsFields();
+        }
+
+        @Override
+        public Set<String> partsOf(Encoded value) {
+            return decode(value) instanceof Typed typed ? Set.of(typed.type(), release.fingerprint()) : Set.of();
+        }
+    }
+
+    /** Starts the first release on all nodes. */
+    MixedReleases(Release... releases) {
+        super(
+                newEngine(),
+                0,
+                SimGroup.of(
+                        List.of("n1", "n2", "n3"),
+                        Stream.of(releases)
+                                .<StateMachine<?>>map(Release::machine)
+                                .toList(),
+                        null,
+                        T,
+                        List.of()),
+                0);
+        checker = new RaftChecker(group(), QuiescenceChecker.undisturbed(3)) {};
+        tables = new TableProfile(releases[0].machine().initial(), 1, false);
+        tables.calm();
+        engine.calm();
+        engine.addHosts(List.of(this));
+        nodes().forEach(node -> start(node, releases[0]));
+        pass(5_000);
+    }
+
+    private static SimEngine newEngine() {
+        FaultProfile profile = new FaultProfile(Set.of(), 3, T.toNanos(), 1, null);
+        return new SimEngine(1, profile, new SimEngine.Layout(3, 1, 1), new Trace(null), (node, why) -> {
+            throw new AssertionError(why);
+        });
+    }
+
+    /** Kills the node first if it runs. */
+    void start(SimNode node, Release release) {
+        if (node.up()) {
+            node.host().crash(0);
+        }
+        deployed.put(node, release);
+        node.host().start();
+    }
+
+    SimNode leader() {
+        return nodes().stream().filter(SimNode::leads).findFirst().orElseThrow();
+    }
+
+    /** Returns the call when it has ended. */
+    SimCall ask(SimNode node, Command<?> command) {
+        return run(node, calls.next(node, command, false, 20 * T.toNanos()));
+    }
+
+    SimCall transferTo(SimNode node) {
+        return run(node, calls.order(node, new AdminRequest.TransferLeadership(node.name()), 20 * T.toNanos()));
+    }
+
+    private SimCall run(SimNode node, SimCall call) {
+        node.post(ActorKind.CALLER, ActorKind.GATEWAY, new Message.Asked(call, node.nanos()));
+        while (call.status == SimCall.Status.OPEN) {
+            pass(1);
+        }
+        return call;
+    }
+
+    void pass(long millis) {
+        engine.runFor(millis * FaultProfile.MILLI);
+    }
+
+    @Override
+    public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
+        if (node.equals(slow) && message.body() instanceof LogRpc.TypesKnown) {
+            engine.later(T.toNanos() / 2, "", () -> super.transmit(node, from, other, to, message));
+        } else if (!losesCampaigns || !(message.body() instanceof ElectionRpc.CampaignNow)) {
+            super.transmit(node, from, other, to, message);
+        }
+    }
+
+    @Override
+    public StateMachine<?> machine(SimNode node) {
+        return deployed.get(node).machine();
+    }
+
+    @Override
+    public Codec codec(SimNode node) {
+        return new ReleaseCodec(group().codec(), deployed.get(node));
+    }
+
+    @Override
+    public ElectionSettings election(SimNode node, Duration timeout) {
+        return new ElectionSettings(timeout, node.equals(preferred) ? 1 : 0, OptionalInt.empty(), false);
+    }
+
+    @Override
+    public RaftChecker checker() {
+        return checker;
+    }
+
+    @Override
+    public TableProfile tables() {
+        return tables;
+    }
+
+    @Override
+    public NodeLimits limits() {
+        return NodeLimits.WIDE;
+    }
+
+    @Override
+    public int featureLevel(SimNode node) {
+        return FeatureLevel.LATEST;
+    }
+
+    @Override
+    public boolean mayFailToFold(SimNode node) {
+        return false;
+    }
+}

@@ -1,0 +1,245 @@
+package io.murmuration.testkit.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.NotAppliedException;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.Table;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.TableProfile;
+import io.murmuration.testkit.sim.scenario.MixedReleases.Release;
+import io.murmuration.testkit.sim.scenario.MixedReleases.Typed;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Rollouts and rollbacks of releases whose results differ in their types. */
+final class RollingDeploymentTest {
+
+    private static final String BASE = "Base";
+    private static final Table<Value> NOTES = Table.of("notes", Value.class);
+
+    private MixedReleases group;
+    private SimNode first;
+    private SimNode second;
+    private SimNode third;
+
+    /** Where a release uses its own type. */
+    enum Place {
+        ENTITY,
+        ROW,
+        REPLY,
+        TIMER,
+        EFFECT,
+        EVENT,
+        NEW_TABLE
+    }
+
+    record Value(String type) implements Typed {}
+
+    record Count(int value, String type) implements Typed, TableProfile.FewEntities {}
+
+    sealed interface ToCount {}
+
+    record Add() implements ToCount, Command<Value> {}
+
+    record AddLater(String type) implements ToCount, Typed, Command<Void> {}
+
+    private static Release release(String own, Place place, String fingerprint) {
+        Function<Place, String> type = at -> at == place ? own : BASE;
+        boolean hasTable = place != Place.NEW_TABLE || !own.equals(BASE);
+        EntityBuilder<Count> counts = Entities.startingFrom(new Count(0, BASE), ToCount.class, command -> "count")
+                .emitting(Value.class)
+                .publishing(Value.class, Duration.ofHours(1), 1 << 20)
+                .on(
+                        AddLater.class,
+                        (count, later, meta) -> Applied.of(count).schedule("add", Duration.ofSeconds(1), new Add()));
+        StateMachine<?> machine = (hasTable ? counts.table(NOTES) : counts)
+                .onRows(Add.class, (count, rows, add, meta) -> {
+                    if (hasTable) {
+                        rows.put(NOTES, "note", new Value(type.apply(Place.ROW)));
+                    }
+                    return Applied.of(
+                                    new Count(count.value() + 1, type.apply(Place.ENTITY)),
+                                    new Value(type.apply(Place.REPLY)))
+                            .schedule("later", Duration.ofHours(1), new AddLater(type.apply(Place.TIMER)))
+                            .emit("out", new Value(type.apply(Place.EFFECT)))
+                            .publish(new Value(type.apply(Place.EVENT)));
+                })
+                .build();
+        return new Release(
+                machine, Set.copyOf(List.of(BASE, own, hasTable ? "table notes" : BASE)), fingerprint, false);
+    }
+
+    private static Release writing(String type) {
+        return release(type, Place.ENTITY, "Count~1");
+    }
+
+    /** Upgrades the first node, and lets it lead. */
+    private void begin(Release old, Release next) {
+        group = new MixedReleases(old, next);
+        first = group.node("n1");
+        second = group.node("n2");
+        third = group.node("n3");
+        deploy(next, first);
+        lead(first);
+    }
+
+    private void deploy(Release release, SimNode... nodes) {
+        Stream.of(nodes).forEach(node -> group.start(node, release));
+        group.pass(4_000);
+    }
+
+    private void lead(SimNode node) {
+        assertThat(group.transferTo(node).failure).isNull();
+    }
+
+    private void add() {
+        assertThat(group.ask(first, new Add()).failure).isNull();
+    }
+
+    private Object countOn(SimNode node) {
+        group.pass(200);
+        return ((Entities<?>) node.machine().state()).find("count").orElse(null);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOldVoterLeadsUntilTheLastOneStops(Place place) {
+        Release next = release("New", place, "Count~1");
+        begin(release(BASE, place, "Count~1"), next);
+        add();
+        assertThat(group.leader()).isNotEqualTo(first);
+
+        deploy(next, second);
+        add();
+        assertThat(group.leader()).isEqualTo(third);
+        assertThat(countOn(third)).isEqualTo(new Count(2, BASE));
+
+        third.retire();
+        group.pass(100);
+        third.host().crash(0);
+        add();
+        deploy(next, third);
+        assertThat(countOn(third)).isEqualTo(new Count(3, place == Place.ENTITY ? "New" : BASE));
+    }
+
+    @Test
+    void aTypeThatNoResultUsesMovesNoLeadership() {
+        begin(writing(BASE), release("New", null, "Count~1"));
+        add();
+        assertThat(group.leader()).isEqualTo(first);
+    }
+
+    @Test
+    void aNewLeaderWaitsForALateAnnouncement() {
+        begin(writing(BASE), writing("New"));
+        deploy(writing("New"), second);
+        group.slow = third;
+        lead(second);
+        add();
+        assertThat(countOn(third)).isEqualTo(new Count(1, BASE));
+    }
+
+    @Test
+    void aLeaderOfTheAdoptedReleaseWaitsForNoAnnouncement() {
+        begin(writing(BASE), writing("New"));
+        deploy(writing("New"), second, third);
+        add();
+        lead(first);
+        group.slow = third;
+        lead(second);
+        long before = group.now();
+        assertThat(group.ask(second, new Add()).failure).isNull();
+        assertThat(group.now() - before).isLessThan(MixedReleases.T.toNanos() / 5);
+    }
+
+    @Test
+    void neitherAPriorityNorARequestReturnsTheLeadershipBeforeTheRolloutEnds() {
+        begin(writing(BASE), writing("New"));
+        group.preferred = first;
+        deploy(writing("New"), first);
+        lead(first);
+        add();
+        long terms = group.checker().leaders();
+
+        group.pass(20_000);
+        assertThat(group.transferTo(first).failure).hasMessageContaining("it would return the leadership");
+        assertThat(group.checker().leaders()).isEqualTo(terms);
+
+        deploy(writing("New"), second, third);
+        add();
+        assertThat(group.leader()).isEqualTo(first);
+    }
+
+    @Test
+    void releasesThatLackEachOthersTypesRefuseCommandsAndKeepTimers() {
+        begin(writing("Old"), writing("New"));
+        long terms = group.checker().leaders();
+
+        assertThat(group.ask(first, new Add()).failure)
+                .isInstanceOf(NotAppliedException.Overloaded.class)
+                .hasMessageContaining("uses Old, which the release on n1 lacks");
+        assertThat(group.ask(first, new AddLater(BASE)).failure).isNull();
+        group.pass(10_000);
+        assertThat(first.managed().timers().get(0).hold()).isInstanceOf(ManagedState.Parked.class);
+        assertThat(group.checker().leaders()).isEqualTo(terms + 1);
+
+        deploy(writing("Old"), first);
+        group.pass(10_000);
+        assertThat(countOn(first)).isEqualTo(new Count(1, "Old"));
+    }
+
+    @Test
+    void aCommandIsRefusedIfTheOldVoterDoesNotTakeOver() {
+        begin(writing(BASE), writing("New"));
+        deploy(writing("New"), second);
+        group.losesCampaigns = true;
+
+        assertThat(group.ask(first, new Add()).failure).hasMessageContaining("which the release on n3 lacks");
+        assertThat(group.ask(first, new AddLater(BASE)).failure).isNull();
+
+        group.losesCampaigns = false;
+        group.pass(40_000);
+        assertThat(countOn(third)).isEqualTo(new Count(1, BASE));
+    }
+
+    @Test
+    void aRollbackOverwritesANewerFormOnlyWithTheOverride() {
+        Release old = writing(BASE);
+        Release next = release(BASE, Place.ENTITY, "Count~2");
+        begin(old, next);
+        add();
+        add();
+        assertThat(group.leader()).as("before the new form is written").isNotEqualTo(first);
+        deploy(next, second, third);
+        add();
+
+        deploy(old, third);
+        lead(second);
+        lead(third);
+        add();
+        assertThat(group.leader()).as("after it").isNotEqualTo(third);
+
+        deploy(old, first, second);
+        assertThat(group.ask(first, new Add()).failure)
+                .hasMessageContaining("murmuration.accept-dropped-fields = [\"Count~2\"]");
+        deploy(new Release(old.machine(), old.types(), old.fingerprint(), true), first, second, third);
+        add();
+        deploy(old, first, second, third);
+        add();
+        deploy(next, first, second, third);
+        add();
+        assertThat(countOn(third)).isEqualTo(new Count(7, BASE));
+    }
+}
