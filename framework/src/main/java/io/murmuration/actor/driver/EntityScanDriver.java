@@ -1,16 +1,21 @@
 package io.murmuration.actor.driver;
 
 import io.murmuration.actor.MachineMessage;
+import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.entities.EntityScan;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.UnreadableKeys;
+import io.murmuration.core.apply.leader.UnreadableValues;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
+import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.IndexCheck;
 import io.murmuration.machine.internal.IndexSample;
 import io.murmuration.machine.internal.Kinds;
@@ -22,16 +27,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an {@link EntityScan} in the background whenever a replica gets a state, and reports the unreadable entities to
- * the other members, any of which may lead. Nothing waits for the scan, so it first checks a sample of each index. Not
- * thread-safe.
+ * Runs an {@link EntityScan} in the background whenever a replica gets a state, after its replay, and when a result may
+ * have changed the outcome. It reports the unreadable entities to the other members, any of which may lead. Nothing
+ * waits for the scan, so it first checks a sample of each index. Not thread-safe.
  */
 final class EntityScanDriver {
+    private static final long RESCAN_PAUSE_NANOS = 5_000_000_000L;
+
     private final ReplicaId replica;
     private final Machine<?> core;
     private final ReplicaHost host;
     private final EntityScans node;
     private final Executor background;
+    private final Runnable checkPendingValues;
+    private final long startedMillis;
 
     private UnreadableKeys found = new UnreadableKeys(List.of());
     private Members membersBeforeRestart = Members.NONE;
@@ -41,17 +50,40 @@ final class EntityScanDriver {
     private long sliceAt = Deadline.NEVER;
     private long reportAt = Deadline.NEVER;
 
-    EntityScanDriver(ReplicaId replica, Machine<?> core, ReplicaHost host, EntityScans node, Executor background) {
+    /** Whether the replay has written values, which are cheaper to scan at its end than to decode one by one. */
+    private boolean replayed;
+
+    /** Whether a result has changed what a scan would find since the last one began. */
+    private boolean outdated;
+
+    private long rescanAt;
+    private long lastResult;
+
+    /** The finding of the previous scan, until its repetition has ended. */
+    private String previous = "";
+
+    EntityScanDriver(
+            ReplicaId replica,
+            Machine<?> core,
+            ReplicaHost host,
+            EntityScans node,
+            Executor background,
+            Runnable checkPendingValues) {
         this.replica = replica;
         this.core = core;
         this.host = host;
         this.node = node;
         this.background = background;
+        this.checkPendingValues = checkPendingValues;
+        this.startedMillis = host.millis();
+        core.appliedState().onResult(this::applied);
     }
 
     /** The replica has started, with or without a state, or has installed a snapshot. */
     void start() {
         stop();
+        previous = "";
+        rescanAt = Deadline.after(host.nanos(), 0);
         List<String> suspects = found.keys();
         EntityScans.Suspects left = node.takeSuspects(replica.group());
         if (left != null && left.group().equals(replica.id())) {
@@ -99,10 +131,56 @@ final class EntityScanDriver {
     }
 
     long wakeAt() {
-        return Deadline.earlier(sliceAt, reportAt);
+        return Deadline.earlier(Deadline.earlier(sliceAt, reportAt), needsRescan() ? rescanAt : Deadline.NEVER);
+    }
+
+    private boolean needsRescan() {
+        return (replayed || (outdated && scan == null)) && !core.isReplaying();
+    }
+
+    /** A result from before this start may be of an earlier release, even if its description is the same. */
+    private void applied(Change result) {
+        lastResult = result.meta().index();
+        if (core.isReplaying() || replayed) {
+            replayed = true;
+            return;
+        }
+        if (!found.isEmpty()) {
+            result.valueEdits().forEach(edit -> outdated |= found.forget(CellKeys.describe(edit.key())));
+        } else if (result.meta().time().toEpochMilli() >= startedMillis
+                && Objects.requireNonNull(core.appliedState().schema()).isCurrent()) {
+            return;
+        }
+        result.valueEdits().forEach(edit -> {
+            byte[] value = Objects.requireNonNull(edit.value());
+            if (value.length > 0 && isUnreadable(Row.entityOf(value))) {
+                found.suspect(CellKeys.describe(edit.key()));
+                reportAt = reportAt == Deadline.NEVER ? Deadline.after(host.nanos(), 0) : reportAt;
+                outdated = true;
+            }
+        });
+        outdated = outdated || result.messages().anyMatch(this::isUnreadable);
+    }
+
+    private boolean isUnreadable(Encoded value) {
+        return UnreadableValues.whyNot(value, core.blueprint().codec()) != null;
+    }
+
+    private void rescan() {
+        String known = sentence();
+        long pause = replayed ? 0 : RESCAN_PAUSE_NANOS;
+        replayed = false;
+        outdated = false;
+        start();
+        previous = scan == null ? "" : known;
+        rescanAt = Deadline.after(host.nanos(), pause);
+        checkPendingValues.run();
     }
 
     void wake() {
+        if (needsRescan() && Deadline.due(rescanAt, host.nanos())) {
+            rescan();
+        }
         EntityScan running = scan;
         if (running != null && Deadline.due(sliceAt, host.nanos())) {
             sliceAt = Deadline.NEVER;
@@ -126,7 +204,10 @@ final class EntityScanDriver {
         }
         EntityScan.Slice slice = result.slice();
         boolean first = sentence().isEmpty();
+        // The slice shows an earlier state. A result may have replaced a value before its key was known.
+        outdated |= lastResult > scannedIndex && found.isAnyNew(slice.unreadable());
         found.add(slice);
+        previous = slice.ended() ? "" : previous;
         if ((first || slice.ended()) && !sentence().isEmpty()) {
             host.log().warn("[{} machine] {}", replica.label(), sentence());
             report();
@@ -164,7 +245,7 @@ final class EntityScanDriver {
 
     /** See {@link UnreadableKeys#sentence}. */
     String sentence() {
-        return Remedy.named(found.sentence(), replica.group());
+        return previous.isEmpty() ? Remedy.named(found.sentence(), replica.group()) : previous;
     }
 
     /** Begins a running scan again, because it would keep the files from before a compaction for minutes. */

@@ -104,7 +104,7 @@ public final class MachineDriver implements Port {
                 results == null ? null : new StateHashSchedule(core, results, host, budget, background, () -> stopped);
         this.memory = new MachineMemory(core, budget, host, wake);
         this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects, memory);
-        this.scan = new EntityScanDriver(replica, core, host, scans, background);
+        this.scan = new EntityScanDriver(replica, core, host, scans, background, this::checkPendingValues);
         this.purges = new ReplicaPurges(replica, core, host, copying, scan::leaveOldFiles);
         FeedRows events = core.appliedState().feed();
         this.feed = events == null ? null : new FeedDriver(core, events, host, budget.scans(), copying);

@@ -23,6 +23,7 @@ import io.murmuration.machine.spi.EntityState;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +59,7 @@ public final class AppliedState<S> {
     private ManagedTables managed = new ManagedTables(ManagedState.EMPTY, rows);
     private @Nullable ResultTracker results;
     private boolean wantsSnapshot;
+    private Consumer<Change> received = change -> {};
 
     /** The initial state, at index 0. */
     public AppliedState(Blueprint<S> blueprint, Members base, S initial) {
@@ -111,6 +113,7 @@ public final class AppliedState<S> {
         if (known == null) {
             SchemaEntries.checkResult(change, this);
         }
+        received.accept(change);
     }
 
     private Change evaluate(PreparedEntry next) {
@@ -366,6 +369,11 @@ public final class AppliedState<S> {
         return chain.shape() == OutcomeChain.MIXED
                 ? null
                 : new OutcomeHash(applied.index(), chain.shape(), chain.value());
+    }
+
+    /** Sets what sees each result after it is applied. Its values are in the form of the release that has logged it. */
+    public void onResult(Consumer<Change> listener) {
+        received = listener;
     }
 
     void track(ResultTracker tracker) {

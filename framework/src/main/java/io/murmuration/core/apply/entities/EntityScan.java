@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes the entities of a snapshot in slices, to find those that this release cannot read, and indices that differ
- * from them. Later folds do not change the result: they verify what they write, and cannot replace what they cannot
- * read. It must be closed.
+ * from them. It must be closed.
  */
 public final class EntityScan implements AutoCloseable {
     private static final int SLICE_ROWS_MAX = 4_096;

@@ -50,12 +50,39 @@ public final class UnreadableKeys {
                             : " Then restart the node, which repeats the check.");
         } else if (slice.ended() && failure == null) {
             ended = true;
-            keys.removeAll(unconfirmed);
+            unconfirmed.forEach(this::forget);
         }
     }
 
+    /** Whether no entity is known or suspected to be unreadable. */
+    public boolean isEmpty() {
+        return count == 0 && keys.isEmpty();
+    }
+
+    /** Whether any of these keys would be added. */
+    public boolean isAnyNew(List<String> more) {
+        return more.stream().anyMatch(key -> fits(key) && !keys.contains(key));
+    }
+
+    /** A result has stored a value that cannot be read. Only the next scan counts it. */
+    public void suspect(String key) {
+        unconfirmed.remove(key);
+        keep(key);
+    }
+
+    /** A result has replaced or deleted a value. Returns whether that may have been among the unreadable ones. */
+    public boolean forget(String key) {
+        boolean known = keys.remove(key);
+        chars -= known ? key.length() + 1 : 0;
+        return known || count > keys.size();
+    }
+
+    private boolean fits(String key) {
+        return chars + key.length() < CHARS_MAX;
+    }
+
     private void keep(String key) {
-        if (chars + key.length() < CHARS_MAX && keys.add(key)) {
+        if (fits(key) && keys.add(key)) {
             chars += key.length() + 1;
         }
     }

@@ -28,9 +28,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timers, effects and retained replies of a snapshot that this release cannot read. Nothing else decodes them until
- * they are needed, perhaps days after a rollout. Values that later entries add need no check, because this release has
- * encoded them. Not replicated, and not thread-safe.
+ * The timers, effects and retained replies of a state that this release cannot read. Nothing else decodes them until
+ * they are needed, perhaps days after a rollout. The check is repeated after a replay, and after an unreadable result.
+ * Not replicated, and not thread-safe.
  */
 public final class UnreadableValues {
     private static final int ERROR_CHARS_MAX = 500;
@@ -113,7 +113,7 @@ public final class UnreadableValues {
 
     private boolean notedReply(ManagedState.Key key, Codec codec) {
         Encoded reply = valueOf(key.reply());
-        return reply != null && noted(reply, whyNot(reply, codec, List.of(Object.class), ""));
+        return reply != null && noted(reply, whyNot(reply, codec));
     }
 
     private UnreadableValues search(
@@ -161,6 +161,11 @@ public final class UnreadableValues {
      */
     public static @Nullable String whyNot(ManagedState.Effect effect, StateMachine<?> machine, Codec codec) {
         return whyNot(effect.value(), codec, machine.options().effects(), "it is not declared as an effect");
+    }
+
+    /** Says why a release cannot decode a value, as a clause; null if it can. */
+    public static @Nullable String whyNot(Encoded value, Codec codec) {
+        return whyNot(value, codec, List.of(Object.class), "");
     }
 
     private static @Nullable String whyNot(Encoded encoded, Codec codec, Iterable<Class<?>> types, String otherType) {

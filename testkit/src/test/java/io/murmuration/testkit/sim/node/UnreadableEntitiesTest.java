@@ -36,6 +36,7 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Snapshot;
+import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -49,6 +50,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -65,6 +67,7 @@ final class UnreadableEntitiesTest {
     private static final long MILLI = 1_000_000;
     private static final int LENIENT = 0;
     private static final int STRICT = 1;
+    private static final int UNREADABLE_TIMER = -2;
 
     record Value(int number) implements Redeployment.Changing {
         @Override
@@ -74,7 +77,12 @@ final class UnreadableEntitiesTest {
     }
 
     /** Repeats itself by a timer. */
-    record Put(String key, int number) implements Command<Void> {}
+    record Put(String key, int number) implements Command<Void>, Redeployment.Changing {
+        @Override
+        public boolean isReadableBy(int release) {
+            return release == LENIENT || number != UNREADABLE_TIMER;
+        }
+    }
 
     private final StateMachine<Entities<Value>> folds = Entities.startingFrom(new Value(0), Put.class, Put::key)
             .on(
@@ -86,6 +94,7 @@ final class UnreadableEntitiesTest {
     private final EntityScans followersNode = new EntityScans();
     private final List<Member> running = new ArrayList<>();
     private Members members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LATEST);
+    private VoterTypes voters = VoterTypes.EQUAL;
     private long now;
 
     @Test
@@ -214,6 +223,81 @@ final class UnreadableEntitiesTest {
         assertThat(leader.refuses("k0")).isFalse();
     }
 
+    @Test
+    void theScanCoversWhatTheReplayHasWrittenAndRepaired() {
+        Image<?> image = image(1, key -> true);
+        Member leader = leader(image);
+        List<Entry> log = List.of(leader.describe(), leader.commit(put(3, "k0", 1)), leader.commit(put(4, "k1", -1)));
+        Member follower = follower(STRICT, image);
+        follower.core.serveReadsFrom(4);
+        pass(100);
+        assertThat(follower.finding()).contains("(count 1, first \"k0\")");
+
+        follower.driver.receive(new MachineMessage.Committed(log, false));
+        pass(200);
+
+        assertThat(follower.finding()).contains("(count 1, first \"k1\")");
+        assertThat(leader.refuses("k0")).isFalse();
+        assertThat(leader.refuses("k1")).isTrue();
+    }
+
+    @Test
+    void theResultsOfAnotherSchemaAreReportedUntilTheyAreDeleted() {
+        Image<?> image = image(0, key -> false);
+        Member leader = leader(image);
+        List<Entry> log = List.of(leader.describe(), leader.commit(put(2, "k0", UNREADABLE_TIMER)));
+        Entry deletion = leader.commit(put(3, "k0", 0));
+        String other = ((Payload.SchemaChanged) log.get(0).payload()).change() + "\ntype\tValue\trecord";
+        Member follower = follower(STRICT, image);
+
+        follower.driver.receive(new MachineMessage.Committed(
+                List.of(new Entry(log.get(0).id(), 1, new Payload.SchemaChanged(other)), log.get(1)), false));
+        pass(200);
+        assertThat(follower.finding()).contains("(count 1, first \"k0\")");
+        assertThat(((StatusPart.OfMachine) follower.driver.status())
+                        .managed()
+                        .blocked()
+                        .unreadable()
+                        .timers())
+                .isOne();
+
+        follower.driver.receive(new MachineMessage.Committed(List.of(deletion), false));
+        pass(11_000);
+        assertThat(follower.finding()).isEmpty();
+        assertThat(leader.refuses("k0")).isFalse();
+    }
+
+    @Test
+    void aVoterWithUnreadableEntitiesHoldsUpNoOthers() {
+        Image<?> image = image(1, key -> true);
+        Member leader = leader(image);
+        leader.describe();
+        var lacking = new VoterTypes.Voter("n2", Set.of(Value.class.getName()), Set.of(), false);
+        voters = new VoterTypes(List.of(lacking), List.of(), false, false);
+        assertThat(leader.refuses("k1")).isTrue();
+
+        follower(STRICT, image);
+        pass(100);
+
+        assertThat(leader.refuses("k0")).isTrue();
+        assertThat(leader.refuses("k1")).isFalse();
+    }
+
+    @Test
+    void aLearnerHoldsUpNoEntityOnceResultsAreLogged() {
+        members = members.then(List.of(LEADER), List.of(), List.of(FOLLOWER));
+        Image<?> image = image(1, key -> true);
+        Member leader = leader(image);
+        follower(STRICT, image);
+        pass(100);
+        assertThat(leader.refuses("k0")).isTrue();
+
+        leader.describe();
+        pass(11_000);
+
+        assertThat(leader.refuses("k0")).isFalse();
+    }
+
     /** The state after one command for each of the entities k0, k1 and so on. */
     private Image<?> image(int entities, Predicate<String> negative) {
         Sessions.Table sessions =
@@ -304,12 +388,26 @@ final class UnreadableEntitiesTest {
 
         /** What this member would log for the entry. */
         Payload decide(Entry entry) {
-            mailbox.add(new MachineMessage.RunDry(new DryRun(1, List.of(entry), false)));
+            mailbox.add(new MachineMessage.RunDry(new DryRun(1, List.of(entry), false, false, voters)));
             step();
             return ((LogMessage.DryRunEnded) toLog.remove(toLog.size() - 1))
                     .result()
                     .replaced()
                     .getOrDefault(entry.index(), entry.payload());
+        }
+
+        Entry describe() {
+            return commit(new Entry(
+                    new EntryId(core.applied().index() + 1, 1),
+                    1,
+                    new Payload.SchemaChanged(
+                            core.appliedState().schema().description().text())));
+        }
+
+        Entry commit(Entry entry) {
+            Entry logged = new Entry(entry.id(), entry.timeMillis(), decide(entry));
+            driver.receive(new MachineMessage.Committed(List.of(logged), false));
+            return logged;
         }
 
         boolean refuses(String key) {
