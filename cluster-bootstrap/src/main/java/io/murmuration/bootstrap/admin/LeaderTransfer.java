@@ -6,9 +6,12 @@ import io.murmuration.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Transfers leadership to whichever other voter accepts it. */
 final class LeaderTransfer {
@@ -33,24 +36,25 @@ final class LeaderTransfer {
             return CompletableFuture.failedStage(ApiException.declined(status.leader() + " is the only voter of group "
                     + status.group() + ", which is unavailable while that node is down. Add a member to avoid that."));
         }
-        return tryEach(replica, successors, deadline, "");
+        return tryEach(
+                successors,
+                next -> replica.admin().transferLeadership(next, deadline.remaining()),
+                new LinkedHashSet<>());
     }
 
-    private static CompletionStage<String> tryEach(
-            Replica<?> replica, List<String> successors, Deadline deadline, String reasons) {
+    /** Collects the distinct reasons, because one that concerns the leader is the same for all successors. */
+    static CompletionStage<String> tryEach(
+            List<String> successors, Function<String, CompletionStage<?>> transfer, Set<String> reasons) {
         if (successors.isEmpty()) {
-            return CompletableFuture.failedStage(ApiException.declined(reasons.strip()));
+            return CompletableFuture.failedStage(ApiException.declined(String.join(" ", reasons)));
         }
         String next = successors.get(0);
-        return replica.admin()
-                .transferLeadership(next, deadline.remaining())
-                .thenApply(members -> next)
-                .exceptionallyCompose(failure -> ApiException.unwrap(failure) instanceof DeclinedException declined
-                        ? tryEach(
-                                replica,
-                                successors.subList(1, successors.size()),
-                                deadline,
-                                reasons + " " + declined.getMessage())
-                        : CompletableFuture.failedStage(failure));
+        return transfer.apply(next).thenApply(members -> next).exceptionallyCompose(failure -> {
+            if (!(ApiException.unwrap(failure) instanceof DeclinedException declined)) {
+                return CompletableFuture.failedStage(failure);
+            }
+            reasons.add(String.valueOf(declined.getMessage()));
+            return tryEach(successors.subList(1, successors.size()), transfer, reasons);
+        });
     }
 }

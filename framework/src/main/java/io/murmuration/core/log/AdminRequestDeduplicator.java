@@ -23,7 +23,8 @@ final class AdminRequestDeduplicator {
     private final Map<OrderId, Known> known = new LinkedHashMap<>();
     private long tickets;
 
-    private record Known(Ticket ticket, @Nullable AdminResponse response) {}
+    private record Known(
+            Ticket ticket, boolean inherited, @Nullable AdminResponse response) {}
 
     AdminRequestDeduplicator(LogState state, long term) {
         this.state = state;
@@ -36,7 +37,9 @@ final class AdminRequestDeduplicator {
         Known seen = known.get(order);
         if (seen == null || !seen.ticket().equals(message.ticket())) {
             Ticket ticket = seen == null ? new Ticket(term, ++tickets) : seen.ticket();
-            remember(order, new Known(ticket, seen == null ? null : seen.response()));
+            boolean inherited = isInherited(order)
+                    || (message.ticket() != null && message.ticket().term() < term);
+            remember(order, new Known(ticket, inherited, seen == null ? null : seen.response()));
             send(node, order, new AdminResponse.TicketIssued(ticket));
             return false;
         }
@@ -47,11 +50,17 @@ final class AdminRequestDeduplicator {
         return true;
     }
 
+    /** Whether the request has reached an earlier leader. */
+    boolean isInherited(OrderId order) {
+        Known seen = known.get(order);
+        return seen != null && seen.inherited();
+    }
+
     /** Sends the result of an admitted request, and remembers it if it is final. */
     void rule(String node, OrderId order, AdminResponse response) {
         Known seen = known.get(order);
         if (seen != null && !(response instanceof AdminResponse.InProgress)) {
-            known.put(order, new Known(seen.ticket(), response));
+            known.put(order, new Known(seen.ticket(), seen.inherited(), response));
         }
         send(node, order, response);
     }

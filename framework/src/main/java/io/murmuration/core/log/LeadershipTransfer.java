@@ -65,7 +65,10 @@ final class LeadershipTransfer {
     void ordered(String node, Control message, AdminRequest.TransferLeadership adminRequest, long now) {
         Waiter waiter = new Waiter(node, message);
         String to = adminRequest.to();
-        if (phase != Phase.IDLE) {
+        if (phase != Phase.IDLE && state.self().node().equals(to) && deduplicator.isInherited(message.which())) {
+            // It has succeeded. An entry that says so could cost the next target its election.
+            rule(waiter, new AdminResponse.Completed(state.members().bare()));
+        } else if (phase != Phase.IDLE) {
             join(waiter, to);
         } else if (to != null && voter(to) == null) {
             rule(waiter, new AdminResponse.Declined(noVoter(to)));

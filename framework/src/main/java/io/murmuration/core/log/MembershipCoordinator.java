@@ -107,16 +107,16 @@ final class MembershipCoordinator {
         }
     }
 
-    /** Handles a request to make this node the leader. It succeeds when an entry that lists it is committed. */
+    /**
+     * Handles a request to make this node the leader. It succeeds when an entry that lists it is committed. It also
+     * waits here for the term's first commit, because the leadership may have moved on when its client repeats it.
+     */
     void stay(String node, Control message, long now) {
-        AdminResponse response = unready(message);
-        if (response == null) {
-            here.add(node, message);
-            step(now);
-            response = here.waits(message.which()) ? new InProgress(how()) : null;
-        }
-        if (response != null) {
-            deduplicator.rule(node, message.which(), response);
+        AdminResponse early = unready(message);
+        here.add(node, message);
+        step(now);
+        if (here.waits(message.which())) {
+            deduplicator.rule(node, message.which(), early == null ? new InProgress(how()) : early);
         }
     }
 

@@ -83,17 +83,44 @@ class LogTransferTest {
 
     @Test
     void transferToTheLeaderItselfCompletesOnceTheRequestIsCommitted() {
-        AdminResponse before = response(ordered("l"));
         committed();
 
         AdminResponse given = response(ordered("l"));
         log.written(2, 0);
         List<Effect> after = log.receive(peer("a"), new Matched(3, 2, 2), 0);
 
-        assertThat(before).isInstanceOf(AdminResponse.InProgress.class);
         assertThat(given).isInstanceOf(AdminResponse.InProgress.class);
-        assertThat(log.members().inForce().orders()).containsExactly(new OrderId(Logs.GATEWAY_ID, 2));
+        assertThat(log.members().inForce().orders()).containsExactly(new OrderId(Logs.GATEWAY_ID, 1));
         assertThat(response(after)).isEqualTo(new AdminResponse.Completed(Logs.members("a", "b", "l")));
+    }
+
+    @Test
+    void transferThatReachesItsTargetBeforeTheFirstCommitCompletesWithoutARetry() {
+        assertThat(response(ordered("l"))).isInstanceOf(AdminResponse.InProgress.class);
+        committed();
+        assertThat(log.members().inForce().orders()).containsExactly(new OrderId(Logs.GATEWAY_ID, 1));
+        ordered("a");
+        chosen("a");
+        log.written(2, 0);
+
+        assertThat(response(log.receive(peer("a"), new Matched(3, 2, 2), 0)))
+                .isInstanceOf(AdminResponse.Completed.class);
+    }
+
+    @Test
+    void transferThatHasElectedThisLeaderCompletesAlthoughTheNextHasBegun() {
+        AdminRequest request = new AdminRequest.TransferLeadership("l");
+        committed();
+        ordered("a");
+        chosen("a");
+
+        Ticket ticket = Logs.ticket(
+                log.control(Logs.GATEWAY, new Control(Logs.GATEWAY_ID, 9, request, 10_000, new Ticket(2, 1)), START));
+        List<Effect> effects =
+                log.control(Logs.GATEWAY, new Control(Logs.GATEWAY_ID, 9, request, 10_000, ticket), START);
+
+        assertThat(response(effects)).isEqualTo(new AdminResponse.Completed(Logs.members("a", "b", "l")));
+        assertThat(all(effects, Effect.Write.class)).isEmpty();
     }
 
     /** A partitioned leader commits nothing, and another node may lead by now. */

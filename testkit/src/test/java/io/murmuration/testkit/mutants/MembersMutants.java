@@ -137,7 +137,8 @@ final class MembersMutants {
                         .patch(
                                 "core/log/AdminRequestDeduplicator.java",
                                 "if (seen == null || !seen.ticket().equals(message.ticket())) {",
-                                "if (seen == null) { remember(order, new Known(new Ticket(term, ++tickets), null));"
+                                "if (seen == null) { remember(order, new Known(new Ticket(term, ++tickets),"
+                                        + " false, null));"
                                         + " return true; } if (false) {")
                         .caughtByUnitTest(ORDERS + "requestWithoutACurrentTicketStartsNoChange"),
                 Mutant.of(
