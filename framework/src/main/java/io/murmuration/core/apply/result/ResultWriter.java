@@ -66,6 +66,10 @@ public final class ResultWriter {
      */
     public Written write(PreparedEntry next, Change change) {
         List<RowTable.Edit> edits = finalEdits(change.edits());
+        long actionBytes = sizeOf(change.actions());
+        if (actionBytes >= Payload.Evaluated.RESULT_BYTES_MAX) {
+            throw tooLarge(next, change);
+        }
         RowOutput out = RowFormat.write(new RowOutput(), change.reply());
         try {
             writeWrappers(out, change);
@@ -79,22 +83,38 @@ public final class ResultWriter {
         if (next.keyed() != null || !change.actions().isEmpty()) {
             writeOwner(out, change.edits());
         }
-        for (int at = 0; at < change.actions().size() && out.size() < Payload.Evaluated.RESULT_BYTES_MAX; at++) {
+        out.reserve((int) actionBytes);
+        for (int at = 0; at < change.actions().size(); at++) {
             writeAction(out, change.actions().get(at));
         }
         if (out.size() >= Payload.Evaluated.RESULT_BYTES_MAX) {
             logged.clear();
-            throw refusal(
-                    next,
-                    change,
-                    String.format(
-                            Locale.ROOT,
-                            "Its entity, rows, timers, effects and events exceed %,d bytes."
-                                    + " Split the work into several steps.",
-                            Payload.Evaluated.RESULT_BYTES_MAX));
+            throw tooLarge(next, change);
         }
         byte[] bytes = out.number(Operations.END).finish();
         return new Written(bytes, new ResultReader(bytes, next, state, edits).read());
+    }
+
+    /** The approximate size of the operations, which saves growing a large buffer several times. */
+    private static long sizeOf(List<ManagedTables.Prepared> actions) {
+        long bytes = 0;
+        for (int at = 0; at < actions.size(); at++) {
+            ManagedTables.Prepared each = actions.get(at);
+            bytes += each.action().key().length()
+                    + (each.value() == null ? 0 : each.value().size());
+        }
+        return bytes;
+    }
+
+    private FoldFailed tooLarge(PreparedEntry next, Change change) {
+        return refusal(
+                next,
+                change,
+                String.format(
+                        Locale.ROOT,
+                        "Its entity, rows, timers, effects and events exceed %,d bytes."
+                                + " Split the work into several steps.",
+                        Payload.Evaluated.RESULT_BYTES_MAX));
     }
 
     private FoldFailed refusal(PreparedEntry next, Change change, String why) {

@@ -50,7 +50,8 @@ public final class RowOutput {
                 .bytes(value.bytes());
     }
 
-    private void reserve(int more) {
+    /** Makes room for this many further bytes. */
+    public void reserve(int more) {
         if (size + more > bytes.length) {
             bytes = Arrays.copyOf(
                     bytes, Math.max(size + more + SLACK_BYTES, size + Math.min(size, size / 4 + GROWTH_BYTES)));
