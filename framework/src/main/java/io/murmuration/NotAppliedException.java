@@ -169,7 +169,7 @@ public abstract sealed class NotAppliedException extends MurmurationException {
     }
 
     /**
-     * The command's fold threw, and the state machine
+     * The command's fold threw, and the state machine consists of entities or
      * {@linkplain io.murmuration.machine.StateMachine.Builder#rejectingOnException rejects such commands}. Nothing has
      * changed. The reason names the exception, and the leader logs its stack trace.
      *

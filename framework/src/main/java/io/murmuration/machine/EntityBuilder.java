@@ -391,8 +391,9 @@ public final class EntityBuilder<E> {
     }
 
     /**
-     * See {@link StateMachine.Builder#rejectingOnException}. With or without it, a command is rejected if its entity
-     * cannot be decoded, or encoded unchanged.
+     * See {@link StateMachine.Builder#rejectingOnException}. With or without it, a command fails if its fold throws, or
+     * its entity cannot be decoded, or encoded unchanged. Without it, the test kits fail on an exception, and the
+     * idempotency key stays free.
      *
      * @return this builder
      */

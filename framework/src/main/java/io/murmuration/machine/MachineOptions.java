@@ -166,8 +166,8 @@ public record MachineOptions(
     @FunctionalInterface
     public interface Upgrade {
         /**
-         * Creates the command. This must be a pure function, because it runs on every replica and at every replay.
-         * Later releases must give the same answer for an activation that has happened.
+         * Creates the command. This must be a pure function, because it may run many times. With a plain state, later
+         * releases must give the same answer for an activation that has happened.
          *
          * @param from the version until now
          * @param to the version from this entry on, which may skip some

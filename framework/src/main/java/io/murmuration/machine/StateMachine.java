@@ -226,7 +226,8 @@ public final class StateMachine<S> {
      * Returns a copy of this state machine that reports each applied command, for tests and tools that compare
      * replicas. A fold that throws is not reported.
      *
-     * @param observer called after each fold, on the same thread; an exception from it counts as a failure of the fold
+     * @param observer called after each fold, on the same thread; an exception from it counts as a failure of the fold,
+     *     but is only logged if the leader has logged the result
      * @return a state machine with the same folds and query functions
      */
     public StateMachine<S> observed(Observer observer) {

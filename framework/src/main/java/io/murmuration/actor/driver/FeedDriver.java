@@ -99,7 +99,7 @@ final class FeedDriver implements FeedReader {
 
     FeedView view(String projection) {
         boolean activated = core.members().featureLevel() >= FeatureLevel.CHECKED_REPLAY
-                && core.appliedState().managed().version
+                && core.appliedState().upgradedVersion()
                         >= core.blueprint().machine().options().version();
         return feed.view(projection, activated, core.time().elapsedMillis());
     }

@@ -75,7 +75,7 @@ final class MachineMemory implements HeapQuota {
             core.appliedState().evictReplies(replies.share() / 4 * 3);
             replies.count(core.sessions().replyBytes());
         }
-        FeedRows feed = core.appliedState().feed();
+        FeedRows feed = core.appliedState().storedFeed();
         if (feed != null) {
             feed.limitHeap(pool.share() / FEED_PARTS);
         }

@@ -19,6 +19,7 @@ import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.spi.EntityState;
 import java.util.List;
 import java.util.Objects;
@@ -60,6 +61,7 @@ public final class AppliedState<S> {
     private @Nullable ResultTracker results;
     private boolean wantsSnapshot;
     private Consumer<Change> received = change -> {};
+    private long replaysUntil;
 
     /** The initial state, at index 0. */
     public AppliedState(Blueprint<S> blueprint, Members base, S initial) {
@@ -102,6 +104,19 @@ public final class AppliedState<S> {
             evaluator.showToObservers(known);
             applier.apply(next, known, answers);
         }
+        if (entry.index() == replaysUntil && logsResults()) {
+            SchemaEntries.requireReadable(this, entry.index());
+        }
+    }
+
+    /** No read is served before this index, so only the data that remains there must fit this release. */
+    void replayUntil(long index) {
+        replaysUntil = index;
+    }
+
+    /** Whether the state may hold data that this release would misread, which the end of the replay shows. */
+    boolean defersSchemaCheck() {
+        return applied.index() < replaysUntil && schema != null && logsResults() && !schema.isCurrent();
     }
 
     /** The leader's own change is known, and needs no check against its release. */
@@ -342,9 +357,14 @@ public final class AppliedState<S> {
     }
 
     /** Like {@link #feed}, but also one that only the leader's release declares. */
-    @Nullable
-    FeedRows storedFeed() {
+    public @Nullable FeedRows storedFeed() {
         return feed == null && schema != null && blueprint.stored() ? schema.describedFeed() : feed;
+    }
+
+    /** The highest machine version whose command has been applied. */
+    public int upgradedVersion() {
+        PendingUpgrade upgrade = schema == null ? null : schema.upgrade();
+        return upgrade == null ? managed.version : upgrade.from();
     }
 
     public EntryId applied() {
@@ -385,9 +405,9 @@ public final class AppliedState<S> {
         return results;
     }
 
-    /** See {@link ResultTracker#isChecking}. */
+    /** Whether a check of the replay has not ended, so that nothing of the state may leave the replica. */
     boolean isUnchecked() {
-        return results != null && results.isChecking();
+        return (results != null && results.isChecking()) || defersSchemaCheck();
     }
 
     public Sessions sessions() {

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the application's folds, and encodes what they return. It changes nothing, unless a fold modifies a mutable
@@ -30,6 +31,7 @@ public final class Evaluator<S> {
     private final Codec codec;
     private final ReplyEncoder replies;
     private final boolean observed;
+    private @Nullable FoldFailed observerFailure;
 
     // The time of the last command, which the others of its batch share.
     private LogTime time = LogTime.START;
@@ -109,8 +111,15 @@ public final class Evaluator<S> {
         try {
             showToObservers(logged);
         } catch (FoldFailed unobserved) {
-            // The observers miss this command.
+            observerFailure = unobserved;
         }
+    }
+
+    /** Returns once why that has last failed, and otherwise null. */
+    public @Nullable FoldFailed takeObserverFailure() {
+        FoldFailed failure = observerFailure;
+        observerFailure = null;
+        return failure;
     }
 
     private Applied<S, ?> fold(Command<?> command, Meta meta, FoldRules rules) {

@@ -82,7 +82,7 @@ public final class Expiry {
 
     private boolean hasExpiredAt(long elapsedMillis) {
         ManagedState.Key oldest = oldestKey();
-        FeedRows feed = state.feed();
+        FeedRows feed = state.storedFeed();
         return (oldest != null
                         && elapsedMillis - oldest.elapsedMillis()
                                 > state.managed().keys.retention().millis())
@@ -98,7 +98,7 @@ public final class Expiry {
     public Holders holders() {
         long now = state.time().elapsedMillis();
         ManagedTables managed = state.managed();
-        FeedRows feed = state.feed();
+        FeedRows feed = state.storedFeed();
         ManagedState.Key oldest = oldestKey();
         return new Holders(
                 feed == null ? 0 : feed.count(),

@@ -26,7 +26,7 @@ public final class HeapData {
     private HeapData() {}
 
     public static long of(AppliedState<?> state) {
-        FeedRows feed = state.feed();
+        FeedRows feed = state.storedFeed();
         boolean onDisk = feed == null || Objects.requireNonNull(state.table()).backing() != null;
         return withoutEventOverhead(state) + (feed == null || onDisk ? 0 : ROW_OVERHEAD * feed.count());
     }

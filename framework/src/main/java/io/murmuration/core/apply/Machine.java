@@ -235,6 +235,7 @@ public final class Machine<S> {
      */
     public void serveReadsFrom(long commit) {
         readsFrom = commit;
+        appliedState.replayUntil(commit);
     }
 
     /** {@return whether entries that were committed before a restart are still to be applied} */

@@ -111,7 +111,7 @@ public final class SchemaEntries {
         for (int at = 0; at < change.edits().size(); at++) {
             RowTable.Edit edit = change.edits().get(at);
             if (edit.value() != null && edit.value().length > 0 && CellKeys.holdsValue(edit.key())) {
-                if (schema.isFirstOfOtherRelease(edit.key())) {
+                if (!state.defersSchemaCheck() && schema.isFirstOfOtherRelease(edit.key())) {
                     requireReadable(state, change.meta().index());
                 }
                 if (schema.findsMismatch(edit.key())) {

@@ -8,6 +8,9 @@ public interface LoggedWrapper {
      */
     byte[] changeFrom(LoggedWrapper before, Object command);
 
+    /** Whether a command with this manifest concerns only the wrapper, so that it may precede an upgrade. */
+    boolean handlesAlone(String manifest);
+
     /** Returns the wrapper after such a change, with the same content. */
     LoggedWrapper changedBy(byte[] change);
 }

@@ -11,6 +11,11 @@ import io.murmuration.machine.spi.StateWrapper;
 public record ShardState<S>(Mailbox mailbox, S content) implements StateWrapper<S>, LoggedWrapper {
 
     @Override
+    public boolean handlesAlone(String manifest) {
+        return manifest.equals(Pauses.Pause.class.getName()) || manifest.equals(Pauses.Resume.class.getName());
+    }
+
+    @Override
     public byte[] changeFrom(LoggedWrapper before, Object command) {
         return MailboxChange.between(((ShardState<?>) before).mailbox, mailbox, command);
     }

@@ -14,12 +14,15 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.storage.NotedResults;
+import io.murmuration.machine.Command;
 import io.murmuration.testkit.replay.Application.Trait;
 import io.murmuration.testkit.replay.Programs.Do;
 import io.murmuration.testkit.replay.SnapshotStore.Storage;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +30,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Replicas of other releases apply what a scripted leader has logged. */
 final class LoggedResultsTest {
     private LeaderScript leader = lead(Trait.ENTITIES, Trait.FEED, Trait.STRICT);
+
+    private final List<String> warnings = new ArrayList<>();
 
     private static LeaderScript lead(Trait... traits) {
         return new LeaderScript(new Application(Set.of(traits)), FeatureLevel.LATEST, false);
@@ -38,6 +43,7 @@ final class LoggedResultsTest {
         DrivenReplica follower =
                 new DrivenReplica(release, storage, lines).start(firstSnapshot(release), NotedResults.NONE, null);
         leader.log.afterFirstSnapshot().forEach(entry -> follower.commit(entry, false));
+        follower.logged.forEach(event -> warnings.add(Arrays.toString(event.getArgumentArray())));
         return hash(follower, lines);
     }
 
@@ -105,6 +111,7 @@ final class LoggedResultsTest {
 
         assertThat(follow(observed, Storage.HEAP)).isEqualTo(leadersHash());
         assertThat(observed.folds).isEqualTo(2);
+        assertThat(warnings).singleElement().asString().contains("an observer or its fold threw");
     }
 
     @Test
@@ -206,6 +213,20 @@ final class LoggedResultsTest {
 
         assertThat(Lines.of(leader.lastReply)).endsWith("was 100");
         assertThat(leader.valueOf("a")).isEqualTo(101);
+    }
+
+    @Test
+    void aShardWhoseUpgradeHasFailedStillPausesForABackup() throws ReflectiveOperationException {
+        leader = lead(Trait.ENTITIES, Trait.SHARD);
+        leader.application.upgrade = new Do("a", "throw");
+        leader.activate(FeatureLevel.LATEST, 1);
+        var pause = Class.forName("io.murmuration.sharding.shard.Pauses$Pause").getDeclaredConstructors()[0];
+        pause.setAccessible(true);
+
+        leader.ask((Command<?>) pause.newInstance(new UUID(1, 1), 1L, 1_000L));
+
+        assertThat(Lines.of(leader.lastReply)).contains("PAUSED");
+        assertThat(follow()).isEqualTo(leadersHash());
     }
 
     @Test

@@ -81,7 +81,7 @@ final class DryRuns {
         dropCopy();
     }
 
-    /** The log may depart from the dry runs, so entries that are not applied yet are folded again. */
+    /** The log may depart from the dry runs, so entries that are not applied yet are read or folded again. */
     private void dropCopy() {
         copy = null;
         uncopyable = false;

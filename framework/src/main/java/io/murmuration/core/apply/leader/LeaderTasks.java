@@ -2,6 +2,7 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Effect;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ManagedTables;
@@ -229,6 +230,12 @@ public final class LeaderTasks {
         }
         steppedAt = now;
         state.distrustAs(state);
+        FoldFailed unobserved = state.evaluator().takeObserverFailure();
+        if (unobserved != null) {
+            port.report(
+                    "an observer or its fold threw (the logged result is applied) index=" + unobserved.index(),
+                    unobserved.getCause());
+        }
         withheld.expire(now);
         retention.step(now);
         if (reports != null) {

@@ -7,7 +7,6 @@ import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.MachineOptions;
-import io.murmuration.machine.internal.PendingUpgrade;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,9 +108,8 @@ final class ManagedObserver {
         oldestQueue = effect == null ? "" : ManagedState.nameOf(effect.key());
         long termMillis = term == 0 ? 0 : Math.max(0, millis - termSince);
         long unmoved = effect == null ? 0 : Math.min(termMillis, millis - oldestSince);
-        PendingUpgrade upgrade = state.schema() == null ? null : state.schema().upgrade();
         return new ManagedView(
-                upgrade == null ? tables.version : upgrade.from(),
+                state.upgradedVersion(),
                 options.version(),
                 state.members().featureLevel(),
                 tables.timers.count(),

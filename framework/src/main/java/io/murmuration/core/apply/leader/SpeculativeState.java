@@ -146,7 +146,7 @@ final class SpeculativeState {
         }
         Refusal refusal =
                 next.keyed() != null && keyBytesMax > 0 ? admission.checkKey(next.keyed(), keyBytesMax) : null;
-        refusal = refusal == null ? upgrades.refusal() : refusal;
+        refusal = refusal == null ? upgrades.refusal(next.command()) : refusal;
         if (refusal != null) {
             return refusal;
         }

@@ -14,6 +14,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.InvalidKeys;
+import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.SchemaChange;
@@ -54,11 +55,12 @@ final class Upgrades {
         return pending() != null && (triedMillis == null || Math.abs(next.timeMillis() - triedMillis) >= RETRY_MILLIS);
     }
 
-    /** Why no other command may be folded, or null. */
+    /** Why another command may not be folded, or null. */
     @Nullable
-    Refusal refusal() {
+    Refusal refusal(Encoded command) {
         PendingUpgrade pending = pending();
         return pending == null
+                        || (state.state() instanceof LoggedWrapper wrapper && wrapper.handlesAlone(command.manifest()))
                 ? null
                 : new Refusal(
                                 FailureCause.UPGRADE_PENDING,

@@ -116,9 +116,14 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
 
     /** Applies the whole log on a new replica in the heap. */
     Machine<?> follower(StateMachine<?> folds) {
+        return follower(folds, false);
+    }
+
+    Machine<?> follower(StateMachine<?> folds, boolean replays) {
         Machine<?> other = Machine.restored(
                 new Blueprint<>("test", SECOND, folds, codec, MachineSettings.DEFAULT),
                 origin.withState(folds.initial()));
+        other.serveReadsFrom(replays ? log.size() : 0);
         log.forEach(entry -> other.appliedState().fold(entry, null));
         return other;
     }

@@ -463,6 +463,20 @@ class StoredSchemaTest {
     }
 
     @Test
+    void aTableThatIsEmptyAtTheEndOfTheReplayDoesNotBlockARollback() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 1);
+        assertThatThrownBy(() -> leader.follower(teamsWithoutRows().build(), true))
+                .hasMessageContaining("is stored");
+
+        deploy(Entities.startingFrom(new Team(0), Join.class, Join::team)
+                .table(MEMBERS)
+                .on(Join.class, (team, join, meta) -> Applied.of(team).delete()));
+        join(0, "");
+
+        assertThat(leader.follower(teamsWithoutRows().build(), true).applied()).isEqualTo(leader.machine.applied());
+    }
+
+    @Test
     void aMismatchThatAQueryMeetsInvalidatesTheIndexBeforeAnyScan() {
         start(teams(MEMBERS).index(MAIL), FeatureLevel.LATEST, 3);
         deploy(teams(MEMBERS).index(LOWER));
