@@ -1,5 +1,7 @@
 package io.murmuration.testkit.sim.scenario;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.murmuration.actor.Wire;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.Codec;
@@ -41,7 +43,7 @@ final class MixedReleases extends EngineGroup {
     /** The node with the highest priority from its next start on, or null. */
     SimNode preferred;
 
-    /** The node whose announcements take half an election timeout, or null. */
+    /** The node whose announcements take almost an election timeout, or null. */
     SimNode slow;
 
     /** Whether no leadership transfer succeeds. */
@@ -150,6 +152,16 @@ final class MixedReleases extends EngineGroup {
         return run(node, calls.order(node, new AdminRequest.TransferLeadership(node.name()), 20 * T.toNanos()));
     }
 
+    /** Returns at the election, before the request's result. */
+    void elect(SimNode node) {
+        SimCall call = calls.order(node, new AdminRequest.TransferLeadership(node.name()), T.toNanos());
+        node.post(ActorKind.CALLER, ActorKind.GATEWAY, new Message.Asked(call, node.nanos()));
+        while (!node.leads()) {
+            assertThat(call.failure).isNull();
+            pass(1);
+        }
+    }
+
     private SimCall run(SimNode node, SimCall call) {
         node.post(ActorKind.CALLER, ActorKind.GATEWAY, new Message.Asked(call, node.nanos()));
         while (call.status == SimCall.Status.OPEN) {
@@ -165,7 +177,7 @@ final class MixedReleases extends EngineGroup {
     @Override
     public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
         if (node.equals(slow) && message.body() instanceof LogRpc.TypesKnown) {
-            engine.later(T.toNanos() / 2, "", () -> super.transmit(node, from, other, to, message));
+            engine.later(T.toNanos() * 9 / 10, "", () -> super.transmit(node, from, other, to, message));
         } else if (!losesCampaigns || !(message.body() instanceof ElectionRpc.CampaignNow)) {
             super.transmit(node, from, other, to, message);
         }

@@ -146,8 +146,8 @@ final class RollingDeploymentTest {
         begin(writing(BASE), writing("New"));
         deploy(writing("New"), second);
         group.slow = third;
-        lead(second);
-        add();
+        group.elect(second);
+        assertThat(group.ask(second, new Add()).failure).isNull();
         assertThat(countOn(third)).isEqualTo(new Count(1, BASE));
     }
 
@@ -158,10 +158,10 @@ final class RollingDeploymentTest {
         add();
         lead(first);
         group.slow = third;
-        lead(second);
+        group.elect(second);
         long before = group.now();
         assertThat(group.ask(second, new Add()).failure).isNull();
-        assertThat(group.now() - before).isLessThan(MixedReleases.T.toNanos() / 5);
+        assertThat(group.now() - before).isLessThan(MixedReleases.T.toNanos() / 2);
     }
 
     @Test
