@@ -103,6 +103,20 @@ final class EntityScripts {
         leader.runTogether("a", "delete", "put r1 1, top");
     }
 
+    /** Uses the operations of logged results. */
+    static void results(LeaderScript leader) {
+        leader.runOnce("add 5, put r 1, put r 2, publish e, timer t 10, emit q, send b, request c > add 1", "key");
+        leader.runOnce("add 1, throw", "free");
+        leader.runOnce("reject-typed", "free");
+        leader.pass(20);
+        leader.run("a", "timer u 50", "cancel u", "note *9000", "add 1000", "reply", "delete");
+        leader.elect();
+        leader.run("a", "send b > add 1");
+        leader.activate(leader.level(), 2);
+        leader.activate(leader.level(), 5);
+        leader.run("a", "add 1");
+    }
+
     static void twoShards(LeaderScript leader) {
         String own = leader.application.keyIn(0);
         String foreign = leader.application.keyIn(1);

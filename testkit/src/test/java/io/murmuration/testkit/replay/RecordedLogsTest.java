@@ -6,6 +6,7 @@ import static io.murmuration.testkit.replay.Application.Trait.MUTABLE;
 import static io.murmuration.testkit.replay.Application.Trait.OBSERVED;
 import static io.murmuration.testkit.replay.Application.Trait.REFUSES_KEYS;
 import static io.murmuration.testkit.replay.Application.Trait.SHARD;
+import static io.murmuration.testkit.replay.Application.Trait.STRICT;
 import static io.murmuration.testkit.replay.Application.Trait.TABLES;
 import static io.murmuration.testkit.replay.Application.Trait.TWO_SHARDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -77,6 +78,8 @@ final class RecordedLogsTest {
                 Set.of(TABLES, FEED, SHARD),
                 List.of(GroupScripts::timersAndEffects, GroupScripts::feed, EntityScripts::tables));
         add("two-shards", 6, Set.of(ENTITIES, TWO_SHARDS), List.of(EntityScripts::twoShards));
+        add("results", 7, Set.of(TABLES, FEED, STRICT), List.of(EntityScripts::results));
+        add("shard-results", 7, Set.of(TABLES, FEED, SHARD, STRICT), List.of(EntityScripts::results));
         add("plain-from", 0, Set.of(FEED), List.of(GroupScripts::activations));
         add("shard-plain-from", 3, Set.of(SHARD, FEED), List.of(GroupScripts::activations));
         add("tables-from", 5, Set.of(TABLES, FEED), List.of(GroupScripts::activations));
@@ -102,6 +105,11 @@ final class RecordedLogsTest {
                                 || applicationOf(file).hasEntities()
                                 || applicationOf(file).has(FEED))
                         .map(storage -> Arguments.of(file, storage)));
+    }
+
+    /** An entry with a result never has another dry run. */
+    static Stream<Arguments> logsWithoutResults() throws IOException {
+        return logsAndStorage().filter(each -> !each.get()[0].toString().contains("results-"));
     }
 
     private static Application applicationOf(Path file) {
@@ -159,7 +167,7 @@ final class RecordedLogsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("logsAndStorage")
+    @MethodSource("logsWithoutResults")
     void aLeaderReusesDryRunsThatAreAheadOfItsCommits(Path file, Storage storage) throws IOException {
         StoredLog log = StoredLog.read(file);
         Application application = applicationOf(file);
