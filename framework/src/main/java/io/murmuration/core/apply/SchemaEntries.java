@@ -61,7 +61,7 @@ public final class SchemaEntries {
         } else if (change.step() == Step.ERASE) {
             timersOf(change.target(), state).forEach(state.managed().timers::cancel);
         }
-        if (describes || change.step() == Step.DROP) {
+        if ((describes || change.step() == Step.DROP) && !state.defersSchemaCheck()) {
             requireReadable(state, index);
         }
     }

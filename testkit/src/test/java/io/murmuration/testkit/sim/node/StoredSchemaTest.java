@@ -471,6 +471,7 @@ class StoredSchemaTest {
         deploy(Entities.startingFrom(new Team(0), Join.class, Join::team)
                 .table(MEMBERS)
                 .on(Join.class, (team, join, meta) -> Applied.of(team).delete()));
+        leader.commit(new Payload.SchemaChanged(schema().description().text()));
         join(0, "");
 
         assertThat(leader.follower(teamsWithoutRows().build(), true).applied()).isEqualTo(leader.machine.applied());
