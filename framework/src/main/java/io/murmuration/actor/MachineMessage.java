@@ -129,6 +129,9 @@ public sealed interface MachineMessage
     /** The timer of the leader's tasks has fired. */
     record Wake() implements ForLeader {}
 
+    /** From the gateway: a call of {@link io.murmuration.machine.internal.DropControl#permitDrops}. */
+    record PermitDrops(boolean permitted, CompletableFuture<Boolean> answer) implements ForLeader, GatewayMessage {}
+
     /** From a background job: the stored values that this release cannot read. */
     record Checked(UnreadableValues result) implements ForLeader {}
 

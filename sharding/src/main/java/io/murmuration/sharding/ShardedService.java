@@ -43,12 +43,13 @@ public interface ShardedService extends GroupClient {
     <R> CompletionStage<ShardReplies<R>> queryAll(Query<R> query, Duration timeout);
 
     /**
-     * Waits until the placement group has confirmed this node's definition and all shards exist. Requests need not wait
-     * for it, and are also served while the placement group is unavailable.
+     * Waits until the placement group has confirmed this node's definition, all shards exist, and this node's replicas
+     * have replayed their logs. It waits ten election timeouts for a shard without a quorum. Requests need not wait for
+     * it, and are also served while the placement group is unavailable.
      *
      * @return a stage that fails with an {@link IllegalStateException} if the service was created with another number
-     *     of shards, replication factor or key hash, or is stopped on this node first. It also fails if, before all
-     *     shards exist, this node's release cannot use the stored data of one
+     *     of shards, replication factor or key hash, or is stopped on this node first. It also fails if this node's
+     *     release cannot use the stored data of one of its replicas
      */
     @Override
     CompletionStage<Void> ready();

@@ -1,11 +1,8 @@
 package io.murmuration.compatibility.life;
 
 import static io.murmuration.compatibility.life.Waits.eventually;
-import static io.murmuration.compatibility.life.Waits.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.MurmurationException;
-import io.murmuration.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,23 +42,12 @@ final class Rollout {
         life.callers.sendPostponed();
     }
 
-    /**
-     * Returns the node that has refused a drop to the deployed release, and takes snapshots. If it was the last node,
-     * its other shards may have dropped the data already, and now refuse that release.
-     */
+    /** Returns the node that has refused a drop to the deployed release, and takes snapshots. */
     void snapshotWithDeployed() {
         life.cluster.run(order.get(0), life.release);
         for (Node node : order) {
             eventually(() -> assertThat(node.shards()).hasSize(life.release.shards));
-            for (Replica<?> shard : node.shards()) {
-                try {
-                    Node.snapshot(shard);
-                } catch (MurmurationException refused) {
-                    eventually(() -> assertThat(join(shard.explain()).describe())
-                            .as("%s", refused)
-                            .contains("was dropped with its data"));
-                }
-            }
+            node.shards().forEach(Node::snapshot);
         }
     }
 
@@ -122,9 +108,7 @@ final class Rollout {
         order = Stream.concat(Stream.of(node), life.cluster.nodes.stream())
                 .distinct()
                 .toList();
-        boolean drops = !life.release.droppedTables.containsAll(refused.droppedTables)
-                || !life.release.droppedKinds.containsAll(refused.droppedKinds);
-        if (life.random.nextBoolean() && !drops) { // The previous release must still start.
+        if (life.random.nextBoolean()) { // The previous release must still start.
             roll(life.release, Optional.empty());
         }
         roll(refusal.correction().apply(refused, advice), refusal.then());

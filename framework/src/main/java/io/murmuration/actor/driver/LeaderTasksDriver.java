@@ -87,6 +87,8 @@ final class LeaderTasksDriver implements LeaderPort {
             warnOf(tasks.checked(m.result()));
         } else if (message instanceof MachineMessage.AskPending m) {
             answer(m);
+        } else if (message instanceof MachineMessage.PermitDrops m) {
+            m.answer().complete(tasks.permitDrops(m.permitted()));
         } else if (message instanceof MachineMessage.Copied m) {
             return tasks.copied(m.copy());
         } else {

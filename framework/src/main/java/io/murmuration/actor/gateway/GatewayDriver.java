@@ -256,7 +256,9 @@ public final class GatewayDriver implements ClientDriver.Host {
         } else if (message instanceof GatewayMessage.RequestSnapshot) {
             onRequestSnapshot();
         } else if (message instanceof MachineMessage.AskPending ask) {
-            onAskPending(ask);
+            askMachine(ask, ask.answer());
+        } else if (message instanceof MachineMessage.PermitDrops ask) {
+            askMachine(ask, ask.answer());
         } else if (message instanceof SnapshotsMessage.Waiter waiter) {
             onSnapshotWaiter(waiter);
         } else if (message instanceof GatewayMessage.CompareStates request) {
@@ -543,9 +545,9 @@ public final class GatewayDriver implements ClientDriver.Host {
         }
     }
 
-    private void onAskPending(MachineMessage.AskPending ask) {
+    private void askMachine(MachineMessage ask, CompletableFuture<?> answer) {
         if (!replicaUp) {
-            ask.answer().completeExceptionally(new NotAppliedException.Closed(why));
+            answer.completeExceptionally(new NotAppliedException.Closed(why));
         } else {
             host.toMachine(ask);
         }

@@ -33,6 +33,7 @@ import io.murmuration.machine.Changed;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.DropControl;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
@@ -57,7 +58,7 @@ import org.slf4j.LoggerFactory;
 
 /** Implements {@link Replica} on top of a {@link Gateway}, for a node with a replica. Thread-safe. */
 @SuppressWarnings("deprecation") // Replica still declares the methods of ReplicaAdmin
-public final class GatewayReplica<S> extends GatewayClient implements Replica<S>, ReplicaAdmin {
+public final class GatewayReplica<S> extends GatewayClient implements Replica<S>, ReplicaAdmin, DropControl {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayReplica.class);
     private static final long REPLY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -335,11 +336,20 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
 
     /** Asks for the groups that this replica's group replaces. Fails if the Gateway has stopped or is stalled. */
     public CompletionStage<Ancestry> ancestry() {
-        CompletableFuture<Ancestry> answer = new CompletableFuture<>();
-        gateway.tell(new GatewayMessage.AskAncestry(answer));
+        return askGateway(GatewayMessage.AskAncestry::new);
+    }
+
+    @Override
+    public CompletionStage<Boolean> permitDrops(boolean permitted) {
+        return askGateway(answer -> new MachineMessage.PermitDrops(permitted, answer));
+    }
+
+    private <T> CompletionStage<T> askGateway(Function<CompletableFuture<T>, GatewayMessage> question) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        gateway.tell(question.apply(answer));
         Future<?> timeout =
                 gateway.schedule(() -> answer.completeExceptionally(new TimeoutException()), REPLY_TIMEOUT_NANOS);
-        return answer.whenCompleteAsync((ancestry, failure) -> timeout.cancel(false), submitter.callers());
+        return answer.whenCompleteAsync((value, failure) -> timeout.cancel(false), submitter.callers());
     }
 
     /** Sends a message to this replica's group actor. */

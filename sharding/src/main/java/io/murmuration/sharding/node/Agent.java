@@ -143,6 +143,11 @@ final class Agent {
         return new Round(reports, !reports.isEmpty() || leaders.awaitsCommit());
     }
 
+    /** Whether the map holds this process's latest report. */
+    boolean isFenced() {
+        return fenced;
+    }
+
     /** The placement group has replied to a report. */
     void answered(Command<?> report, @Nullable Object reply) {
         if (report instanceof ReportNode) {

@@ -28,7 +28,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,6 +52,8 @@ public final class ServiceNode {
     private final PlacementGroup group;
     private final Replicas replicas;
     private final Agent agent;
+    private final DropGate drops;
+    private final StartCheck startCheck;
     private final Rounds rounds;
     private final DuplicateNodeNameGuard nameGuard;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -86,6 +87,8 @@ public final class ServiceNode {
         this.replicas = new Replicas(context.groups(), group::slot, rounds::wakeUp);
         ReplicaTasks tasks = new ReplicaTasks(context, replicas, group::name, rounds::wakeUp);
         this.agent = new Agent(settings, group.identity(), replicas, tasks, scheduler.nanos());
+        this.drops = new DropGate(context, definition, group);
+        this.startCheck = new StartCheck(settings.electionTimeout());
         this.wholeReadAt = scheduler.nanos();
     }
 
@@ -151,11 +154,11 @@ public final class ServiceNode {
             // A former host serves its replicas until they have moved, and then erases them.
             return resumeStored().thenApply(done -> Duration.ZERO);
         }
-        if (!ready.isDone() && map.allShardsExist()) {
-            ready.complete(null);
-        }
         return rounds.then(observe(map), observed -> {
             Set<Integer> doubtful = agent.begin(map, scheduler.nanos());
+            if (!ready.isDone() && map.allShardsExist()) {
+                doubtful.addAll(startCheck.unchecked(replicas.running()));
+            }
             return rounds.then(replicas.inspect(doubtful, agent::needsConfirmation), answers -> act(map, answers));
         });
     }
@@ -171,15 +174,17 @@ public final class ServiceNode {
     }
 
     private CompletionStage<Duration> act(PlacementMap map, Map<Integer, Inspection> inspections) {
-        Optional<Inspection> incompatible =
-                inspections.values().stream().filter(Inspection::isIncompatible).findFirst();
-        incompatible.ifPresent(replica -> ready.completeExceptionally(
-                new IllegalStateException(replica.status().problem())));
+        boolean incompatible = inspections.values().stream().anyMatch(Inspection::isIncompatible);
+        if (!ready.isDone()) {
+            checkStart(map, inspections, scheduler.nanos());
+        }
         // A starved node would lose each leadership again to its healthy followers, and a stopped replica takes none.
-        boolean spared =
-                (context.groups().isStarved() || incompatible.isPresent()) && !map.needsAsLeader(settings.node());
+        boolean spared = (context.groups().isStarved() || incompatible) && !map.needsAsLeader(settings.node());
         Profile profile = new Profile(settings.zone(), host, avoidsLeadership || spared);
         Agent.Round round = agent.round(map, inspections, profile, scheduler.nanos());
+        if (agent.isFenced()) {
+            drops.follow(map, scheduler.nanos());
+        }
         boolean busy = map.header().planning()
                 || !ready.isDone()
                 || (map.header().why() != null && map.shards().values().stream().anyMatch(each -> each.move() != null));
@@ -189,6 +194,19 @@ public final class ServiceNode {
                         .map(report -> send(report).toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> pause);
+    }
+
+    private void checkStart(PlacementMap map, Map<Integer, Inspection> inspections, long now) {
+        inspections.forEach((shard, replica) -> {
+            if (replica.isIncompatible() || startCheck.isStuck(shard, replica.status(), now)) {
+                ready.completeExceptionally(
+                        new IllegalStateException(replica.status().problem()));
+            }
+            startCheck.note(shard, replica.status(), now);
+        });
+        if (map.allShardsExist() && startCheck.unchecked(replicas.running()).isEmpty()) {
+            ready.complete(null);
+        }
     }
 
     private CompletionStage<Void> send(Command<?> report) {
@@ -289,7 +307,7 @@ public final class ServiceNode {
         return SurplusWait.start(group, scheduler, timeout);
     }
 
-    /** {@return a stage that completes when the definition is confirmed and all shards exist} */
+    /** {@return a stage that completes as {@code ShardedService#ready} describes} */
     public CompletionStage<Void> ready() {
         return ready.whenCompleteAsync((done, failed) -> {}, scheduler); // A callback must not block the agent.
     }

@@ -1,6 +1,8 @@
 package io.murmuration.sharding.placement;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A node in the map.
@@ -9,6 +11,8 @@ import java.time.Instant;
  * @param running whether it has reported since it last left or was declared dead
  * @param inCluster whether the placement leader sees it as a reachable member of the Pekko cluster
  * @param since when {@code health} last changed
+ * @param drops the tables and kinds that it is ready to drop, as reported since {@code version}. Pages of the map leave
+ *     them out, because releases up to 0.4.0 cannot read them
  */
 public record NodeEntry(
         String name,
@@ -18,7 +22,8 @@ public record NodeEntry(
         boolean inCluster,
         Health health,
         Instant since,
-        boolean draining) {
+        boolean draining,
+        Optional<List<String>> drops) {
     /** Whether a node answers. */
     public enum Health {
         /** It runs the service. */
@@ -31,7 +36,8 @@ public record NodeEntry(
 
     /** A node that has not reported yet. Its timer starts when it is marked as unreachable. */
     static NodeEntry unknown(String name, Instant now) {
-        return new NodeEntry(name, new Profile("", true, false), 0, false, true, Health.ALIVE, now, false);
+        return new NodeEntry(
+                name, new Profile("", true, false), 0, false, true, Health.ALIVE, now, false, Optional.empty());
     }
 
     /** {@return whether the node runs the service, as far as the map knows} */
@@ -45,22 +51,37 @@ public record NodeEntry(
     }
 
     NodeEntry reported(Profile now, long index) {
-        return new NodeEntry(name, now, index, true, inCluster, health, since, draining);
+        return new NodeEntry(name, now, index, true, inCluster, health, since, draining, Optional.empty());
     }
 
     NodeEntry stopped() {
-        return new NodeEntry(name, profile, version, false, inCluster, health, since, draining);
+        return new NodeEntry(name, profile, version, false, inCluster, health, since, draining, Optional.empty());
     }
 
     NodeEntry seen(boolean reachable) {
-        return new NodeEntry(name, profile, version, running, reachable, health, since, draining);
+        return new NodeEntry(name, profile, version, running, reachable, health, since, draining, drops);
     }
 
     NodeEntry with(Health next, Instant now) {
-        return next == health ? this : new NodeEntry(name, profile, version, running, inCluster, next, now, draining);
+        return next == health
+                ? this
+                : new NodeEntry(name, profile, version, running, inCluster, next, now, draining, drops);
     }
 
     NodeEntry withDraining(boolean drain) {
-        return new NodeEntry(name, profile, version, running, inCluster, health, since, drain);
+        return new NodeEntry(name, profile, version, running, inCluster, health, since, drain, drops);
+    }
+
+    NodeEntry withDrops(List<String> names) {
+        return new NodeEntry(
+                name,
+                profile,
+                version,
+                running,
+                inCluster,
+                health,
+                since,
+                draining,
+                names.isEmpty() ? Optional.empty() : Optional.of(names));
     }
 }

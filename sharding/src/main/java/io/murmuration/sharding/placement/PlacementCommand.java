@@ -16,6 +16,12 @@ public sealed interface PlacementCommand {
     record ReportNode(ServiceIdentity identity, String node, long version, Profile profile, List<Held> replicas)
             implements PlacementCommand, Command<Boolean> {}
 
+    /**
+     * The tables and kinds that a node is ready to drop. It is ignored unless {@code version} is the node's, and it
+     * replaces that. The next {@link ReportNode}, which every new process sends, withdraws it. Needs feature level 7.
+     */
+    record ReportDrops(String node, long version, List<String> names) implements PlacementCommand, Command<Void> {}
+
     /** What the reporting node has of one group. */
     record Held(int shard, Holding holding) {}
 

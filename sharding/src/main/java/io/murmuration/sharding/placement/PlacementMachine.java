@@ -14,6 +14,7 @@ import io.murmuration.sharding.placement.PlacementCommand.NodeTimeout;
 import io.murmuration.sharding.placement.PlacementCommand.Observe;
 import io.murmuration.sharding.placement.PlacementCommand.PlanDue;
 import io.murmuration.sharding.placement.PlacementCommand.Planned;
+import io.murmuration.sharding.placement.PlacementCommand.ReportDrops;
 import io.murmuration.sharding.placement.PlacementCommand.ReportLeaders;
 import io.murmuration.sharding.placement.PlacementCommand.ReportNode;
 import java.util.function.BiFunction;
@@ -26,6 +27,7 @@ public final class PlacementMachine {
             .rejectingOnException()
             .on(ReportNode.class, editing(ReportFolds::node))
             .on(ReportLeaders.class, editing(ReportFolds::leaders))
+            .on(ReportDrops.class, editing(ReportFolds::drops))
             .on(Adopt.class, editing(ReportFolds::adopt))
             .on(Leave.class, editing(NodeFolds::leave))
             .on(Observe.class, editing(NodeFolds::observe))
@@ -37,6 +39,7 @@ public final class PlacementMachine {
             .on(MoveRequested.class, editing(MoveFolds::requested))
             .on(MoveTimeout.class, editing(MoveFolds::timeout))
             .answering(ReadMap.class, (map, read) -> read.answer(map))
+            .answering(ReadDrops.class, (map, read) -> read.answer(map))
             .covering(PlacementCommand.class);
 
     private PlacementMachine() {}

@@ -93,7 +93,7 @@ public record ReadMap(UUID lineage, long since, @Nullable String fromNode, int f
                     return new Page(
                             header, nodes, shards, new ReadMap(header.lineage(), known, node.name(), fromShard, bytes));
                 }
-                nodes.add(node);
+                nodes.add(node.withDrops(List.of()));
                 size += Sizes.of(node);
             }
         }

@@ -4,6 +4,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.sharding.placement.PlacementCommand.Adopt;
 import io.murmuration.sharding.placement.PlacementCommand.Held;
 import io.murmuration.sharding.placement.PlacementCommand.Led;
+import io.murmuration.sharding.placement.PlacementCommand.ReportDrops;
 import io.murmuration.sharding.placement.PlacementCommand.ReportLeaders;
 import io.murmuration.sharding.placement.PlacementCommand.ReportNode;
 import java.util.List;
@@ -35,6 +36,14 @@ final class ReportFolds {
             }
         }
         return map.reply(true);
+    }
+
+    static Applied<PlacementMap, Void> drops(MapEditor map, ReportDrops report) {
+        NodeEntry node = map.node(report.node());
+        if (node != null && node.running() && node.version() == report.version()) {
+            map.put(node.reported(node.profile(), map.meta.index()).withDrops(report.names()));
+        }
+        return map.done();
     }
 
     static Applied<PlacementMap, Void> leaders(MapEditor map, ReportLeaders report) {

@@ -1,5 +1,6 @@
 package io.murmuration.sharding.shard;
 
+import io.murmuration.machine.internal.DropControl;
 import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.spi.StateWrapper;
 
@@ -8,7 +9,7 @@ import io.murmuration.machine.spi.StateWrapper;
  *
  * @param mailbox its sequence numbers and pauses
  */
-public record ShardState<S>(Mailbox mailbox, S content) implements StateWrapper<S>, LoggedWrapper {
+public record ShardState<S>(Mailbox mailbox, S content) implements DropControl.Gated, StateWrapper<S>, LoggedWrapper {
 
     @Override
     public boolean handlesAlone(String manifest) {

@@ -21,6 +21,7 @@ import io.murmuration.sharding.placement.PlacementCommand.Outcome;
 import io.murmuration.sharding.placement.PlacementCommand.PlanDue;
 import io.murmuration.sharding.placement.PlacementCommand.Planned;
 import io.murmuration.sharding.placement.PlacementCommand.Proposal;
+import io.murmuration.sharding.placement.PlacementCommand.ReportDrops;
 import io.murmuration.sharding.placement.PlacementCommand.ReportLeaders;
 import io.murmuration.sharding.placement.PlacementCommand.ReportNode;
 import java.io.IOException;
@@ -71,7 +72,8 @@ final class PlacementFormatTest {
                             true,
                             List.of(Health.values()).get(n % 3),
                             TIME,
-                            true));
+                            true,
+                            Optional.empty()));
         }
         TreePMap<Integer, ShardEntry> entries = TreePMap.empty();
         ShardEntry.Failure failure = new ShardEntry.Failure("full", 2, true, "d");
@@ -111,7 +113,14 @@ final class PlacementFormatTest {
                 new PlacementMap(
                         HEADER,
                         TreePMap.empty(),
-                        TreePMap.singleton(0, ShardEntry.unknown(0).withPredecessors(List.of("old")))));
+                        TreePMap.singleton(0, ShardEntry.unknown(0).withPredecessors(List.of("old")))),
+                new ReportDrops("a", 5, List.of("notes")),
+                new ReadDrops("a", List.of("notes")),
+                new ReadDrops.Tally(true, true, false, "b"),
+                new PlacementMap(
+                        HEADER,
+                        TreePMap.singleton("a", NodeEntry.unknown("a", TIME).withDrops(List.of("notes"))),
+                        TreePMap.empty()));
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.murmuration.sharding.placement.PlacementCommand.Observe;
 import io.murmuration.sharding.placement.PlacementCommand.Outcome;
 import io.murmuration.sharding.placement.PlacementCommand.Planned;
 import io.murmuration.sharding.placement.PlacementCommand.Proposal;
+import io.murmuration.sharding.placement.PlacementCommand.ReportDrops;
 import io.murmuration.sharding.placement.PlacementCommand.ReportLeaders;
 import io.murmuration.sharding.placement.PlacementCommand.ReportNode;
 import io.murmuration.testkit.PendingEffect;
@@ -78,6 +79,43 @@ final class PlacementMachineTest {
         apply(report("c"));
         apply(led(0, 1, 1, "a", "b"));
         apply(led(1, 1, 1, "b", "a"));
+    }
+
+    private ReportDrops drops(String node, String... names) {
+        return new ReportDrops(node, node(node).version(), List.of(names));
+    }
+
+    private String awaitedForDrop() {
+        return new ReadDrops("a", List.of("notes")).answer(map).awaited();
+    }
+
+    @Test
+    void aLateReportOfDropsUndoesNeitherAWithdrawalNorARestart() {
+        running();
+        List<ReportDrops> reports = List.of(drops("a", "notes"), drops("b", "notes"), drops("c", "more", "notes"));
+        reports.forEach(this::apply);
+        assertThat(awaitedForDrop()).isEqualTo("none");
+        assertThat(new ReadMap(map.header().lineage(), 0, "", -1, 5_000)
+                        .answer(map)
+                        .nodes())
+                .hasSize(3)
+                .allMatch(node -> node.drops().isEmpty());
+
+        apply(drops("a"));
+        apply(report("b"));
+        reports.forEach(this::apply);
+
+        assertThat(awaitedForDrop()).isEqualTo("a, b");
+    }
+
+    @Test
+    void aDropAwaitsAnAbsentNodeUntilItIsDeadAndHasNoReplica() {
+        running();
+        List.of("a", "b", "c").forEach(node -> apply(drops(node, "notes")));
+        apply(unreachable("b", "c"));
+        assertThat(awaitedForDrop()).isEqualTo("b, c");
+        pass(REPLACE_AFTER);
+        assertThat(awaitedForDrop()).isEqualTo("b");
     }
 
     private void planMovesToC(int... shards) {

@@ -84,6 +84,7 @@ final class Mutants {
         all.addAll(IndexMutants.all());
         all.addAll(SchemaMutants.all());
         all.addAll(RolloutMutants.all());
+        all.addAll(SchemaMutants.ofServices());
         all.addAll(FeedMutants.all());
         all.addAll(PurgeMutants.all());
         all.addAll(EntityMutants.recovery());

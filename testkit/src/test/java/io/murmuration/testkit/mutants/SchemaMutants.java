@@ -8,8 +8,19 @@ import java.util.List;
 final class SchemaMutants {
     private static final String SOURCE = "stored schema";
     private static final String SCENARIOS = "io.murmuration.testkit.sim.scenario.SchemaScenariosTest#";
+    private static final String ROLLOUTS = "io.murmuration.testkit.sim.shards.ServiceRolloutTest#";
 
     private SchemaMutants() {}
+
+    static List<Mutant> ofServices() {
+        return List.of(
+                Mutant.of("shard drops by itself", SOURCE, "data is deleted in the middle of a rollout")
+                        .patch("core/apply/leader/SchemaReports.java", "!awaitsService", "true")
+                        .caughtByUnitTest(ROLLOUTS + "noShardDropsBeforeTheLastNodeAsksForIt"),
+                Mutant.of("refusing shard confirms a drop", SOURCE, "no release serves all shards")
+                        .patch("sharding/node/DropGate.java", "return false;", "return true;")
+                        .caughtByUnitTest(ROLLOUTS + "noShardDropsWhileAnotherRefusesTheRelease"));
+    }
 
     static List<Mutant> all() {
         return List.of(

@@ -155,6 +155,14 @@ public final class LeaderTasks {
         }
     }
 
+    /** This shard's service permits or forbids its drops. Returns whether this replica is ready for them. */
+    public boolean permitDrops(boolean permitted) {
+        if (reports != null) {
+            reports.permitDrops(permitted);
+        }
+        return reports != null && machine.hasState() && !reports.dropLosesRequests();
+    }
+
     /** Another node reports its disk space for idempotency keys. */
     public void keySpace(Peer from, long bytes) {
         retention.reported(from, bytes);

@@ -124,7 +124,7 @@ final class SchemaPlanner {
             ask(now);
         }
         for (String name : schema.dropping()) {
-            if (reports.allConfirm(report -> report.dropping().contains(name), now) && !dropLosesRequests()) {
+            if (reports.agreeToDrop(name, now)) {
                 return new SchemaChange(Step.DROP, name);
             }
             ask(now);
@@ -149,13 +149,6 @@ final class SchemaPlanner {
                 + Remedy.command("rebuild-index " + id, state.blueprint().group()) + ".";
         port.warn("the index " + id + " is invalid (" + why + ")");
         return new SchemaChange(Step.DISCARD, id, why);
-    }
-
-    /** Only a rollback could deliver them, and a drop would rule that out. */
-    private boolean dropLosesRequests() {
-        return state.managed().effects.count() > 0
-                && schema.dropping().stream()
-                        .anyMatch(name -> StoredRelations.awaitsAnswers(Objects.requireNonNull(state.table()), name));
     }
 
     private boolean mayBegin(String id, long now) {

@@ -5,10 +5,13 @@ import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.MachineRpc.SchemaReport;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
+import io.murmuration.machine.internal.DropControl;
 import io.murmuration.machine.internal.IndexStates;
+import io.murmuration.machine.internal.StoredRelations;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -29,6 +32,7 @@ final class SchemaReports {
     private final Map<Peer, Received> received = new HashMap<>();
     private @Nullable IndexStates reported;
     private boolean asked;
+    private boolean awaitsService;
     private long repeatAt = Deadline.NEVER;
 
     private record Received(SchemaReport report, long freshUntil) {}
@@ -37,6 +41,7 @@ final class SchemaReports {
         this.state = state;
         this.schema = schema;
         this.port = port;
+        this.awaitsService = state.blueprint().machine().initial() instanceof DropControl.Gated;
     }
 
     void receive(Peer from, SchemaReport report, long now) {
@@ -94,6 +99,22 @@ final class SchemaReports {
             }
         });
         return all;
+    }
+
+    void permitDrops(boolean permitted) {
+        awaitsService = !permitted;
+    }
+
+    /** Whether all members ask to drop a relation, and for a shard also the other nodes of its service. */
+    boolean agreeToDrop(String name, long now) {
+        return !awaitsService && allConfirm(report -> report.dropping().contains(name), now) && !dropLosesRequests();
+    }
+
+    /** Only a rollback could deliver them, and a drop would rule that out. */
+    boolean dropLosesRequests() {
+        return state.managed().effects.count() > 0
+                && schema.dropping().stream()
+                        .anyMatch(name -> StoredRelations.awaitsAnswers(Objects.requireNonNull(state.table()), name));
     }
 
     /** Whether every member has lately sent such a report. */

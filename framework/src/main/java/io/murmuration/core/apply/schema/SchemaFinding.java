@@ -31,6 +31,7 @@ public record SchemaFinding(Kind kind, String sentence) {
                 all.add(new SchemaFinding(
                         Kind.PENDING,
                         label + " is dropped once all members are running and ask for that, at feature level 7."
+                                + " A shard waits for all nodes and shards of its service."
                                 + " The undelivered requests of a dropped kind delay that."));
             } else {
                 all.add(new SchemaFinding(

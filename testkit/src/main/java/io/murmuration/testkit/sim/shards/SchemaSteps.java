@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.shards;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.States;
@@ -14,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +44,9 @@ final class SchemaSteps {
         }
         TracedService.Traced traced = (TracedService.Traced) ((ShardState<?>) node.state()).content();
         Object before = folded.apply(traced.history());
-        if (before != null
-                && !States.contents(before, CellKeys::holdsValue)
-                        .equals(States.contents(traced, CellKeys::holdsValue))) {
+        Predicate<byte[]> kept =
+                key -> CellKeys.holdsValue(key) && !schema.dropped().contains(StoredRelations.nameOf(key));
+        if (before != null && !States.contents(before, kept).equals(States.contents(traced, kept))) {
             throw Invariant.SAME_STATE.violatedBy(node.label() + " has the state " + traced.content() + " after "
                     + traced.history() + ", but the last of these has left " + before + ".");
         }

@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.node.ClusterView;
 import io.murmuration.sharding.node.NodeContext;
 import io.murmuration.sharding.routing.Scheduler;
@@ -40,6 +41,10 @@ final class SimProcess implements ClusterView {
 
     /** The highest feature level of its release. It changes only while the process is down. */
     int featureLevel = FeatureLevel.LATEST;
+
+    /** The release that a scenario has deployed, in place of the run's. */
+    @Nullable
+    ShardedGroup<?> release;
 
     /** The number of waiters in the current process. */
     AtomicInteger waiters = new AtomicInteger();
@@ -96,7 +101,8 @@ final class SimProcess implements ClusterView {
                 NOPLogger.NOP_LOGGER,
                 () -> false,
                 new CompletableFuture<>());
-        service = RoutedService.start(context, simulation.serviceOf(first()), true, shards -> {});
+        service = RoutedService.start(
+                context, release == null ? simulation.serviceOf(first()) : release, true, shards -> {});
     }
 
     /** Evaluation takes no simulated time, so only the smallest share causes pauses. */
