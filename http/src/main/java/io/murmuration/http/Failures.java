@@ -132,22 +132,27 @@ final class Failures {
         // Their statuses ask for a corrected request, which must not follow an applied command.
         boolean wrongRequest =
                 failure instanceof NotAppliedException.TooLarge || failure instanceof NotAppliedException.Unsupported;
-        RefusalCause cause = failure instanceof NotAppliedException.QueryFailed
+        boolean ofQuery = failure instanceof NotAppliedException.QueryFailed;
+        String index = "An index that this " + (ofQuery ? "query" : "command") + " needs ";
+        RefusalCause cause = ofQuery || failure instanceof NotAppliedException.Overloaded
                 ? RefusalCause.of(failure.getMessage())
                 : RefusalCause.OTHER;
-        if (failure instanceof NotAppliedException.Overloaded overloaded) {
+        boolean broken = RefusalCause.isOfBrokenIndex(failure.getMessage());
+        if (failure instanceof NotAppliedException.Overloaded overloaded
+                && cause != RefusalCause.INDEX_NOT_READY
+                && !broken) {
             long seconds = Math.max(1, (overloaded.retryAfter().toMillis() + 999) / 1000);
             return retry(Code.OVERLOADED, outcome, "The service is overloaded.")
                     .withHeader(Problem.RETRY_AFTER, String.valueOf(seconds));
         } else if (isIncompatible(failure)) {
             remind(RefusalCause.INCOMPATIBLE_RELEASE, source, failure);
             return needsOperator(outcome, INCOMPATIBLE);
-        } else if (RefusalCause.isOfBrokenIndex(failure.getMessage())) {
+        } else if (broken) {
             remind(RefusalCause.INDEX_MISMATCH, source, failure);
-            return needsOperator(outcome, "An index that this query needs must be repaired.");
+            return needsOperator(outcome, index + "must be repaired.");
         } else if (cause == RefusalCause.INDEX_NOT_READY) {
             remind(cause, source, failure);
-            return retry(Code.UNAVAILABLE, outcome, "An index that this query needs is being built.");
+            return retry(Code.UNAVAILABLE, outcome, index + "is being built.");
         } else if (cause.isOfRange() && outcome != Outcome.APPLIED) {
             return invalidRange(cause, outcome);
         } else if (failure instanceof NotAppliedException.QueryFailed || (wrongRequest && outcome == Outcome.APPLIED)) {

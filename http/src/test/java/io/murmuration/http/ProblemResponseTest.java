@@ -9,6 +9,7 @@ import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.IndexProgress;
 import io.murmuration.machine.internal.IndexSpec;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,12 @@ final class ProblemResponseTest {
 
     private static ProblemResponse ofQuery(String failure) {
         return ProblemResponse.of(new NotAppliedException.QueryFailed(failure), "/orders")
+                .orElseThrow();
+    }
+
+    private static ProblemResponse ofHeldFold(String refusal) {
+        return ProblemResponse.of(
+                        new NotAppliedException.Overloaded(FOLD + REFUSED + refusal, Duration.ofSeconds(1)), "/buy")
                 .orElseThrow();
     }
 
@@ -61,7 +68,13 @@ final class ProblemResponseTest {
                 "The index orders.day is not built correctly. " + mismatch + RETRY,
                 "The index orders.day is being built, but is blocked. A value is too long." + RETRY)) {
             assertThat(ofQuery(QUERY + REFUSED + refusal).body()).contains("must be repaired", "503");
+            assertThat(ofHeldFold(refusal).body())
+                    .contains("this command needs must be repaired", "503")
+                    .doesNotContain("overloaded");
         }
+        assertThat(ofHeldFold(BUILDING).body())
+                .contains("this command needs is being built", "503")
+                .doesNotContain("overloaded");
     }
 
     @Test
