@@ -54,6 +54,7 @@ public final class LeaderTasks {
 
     private final List<Payload> refused = new ArrayList<>(0);
     private long retryAt = Deadline.NEVER;
+    private HeapQuota room = HeapQuota.UNLIMITED;
     private long steppedAt;
     private boolean followsLeadership;
     /** The term that this node leads, or 0. */
@@ -170,6 +171,7 @@ public final class LeaderTasks {
 
     /** Makes dry runs refuse commands for whose data the node has no room, and idempotency keys give way. */
     public void limitData(HeapQuota room) {
+        this.room = room;
         dryRuns.limitData(room);
         pressure.limitData(room);
     }
@@ -264,7 +266,7 @@ public final class LeaderTasks {
             resumes = new ResumeSchedule(state, options.backlog());
             planner = reports == null
                     ? null
-                    : new SchemaPlanner(state, Objects.requireNonNull(state.schema()), reports, port);
+                    : new SchemaPlanner(state, Objects.requireNonNull(state.schema()), reports, room, port);
             deliveries.begin(now);
         }
         if (ticks != null && resumes != null) {

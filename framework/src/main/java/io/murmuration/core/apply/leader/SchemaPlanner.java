@@ -1,6 +1,7 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.SchemaEntries;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.MachineRpc.SchemaReport;
@@ -11,6 +12,7 @@ import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.spi.EntityRefused;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +36,7 @@ final class SchemaPlanner {
     private final AppliedState<?> state;
     private final ReplicaSchema schema;
     private final SchemaReports reports;
+    private final HeapQuota room;
     private final LeaderPort port;
 
     /** Since when each index has waited for nothing but reports. */
@@ -51,10 +54,11 @@ final class SchemaPlanner {
     /** The last step of a build, and how many other entries preceded it. */
     private record Attempt(long nanos, long otherEntries) {}
 
-    SchemaPlanner(AppliedState<?> state, ReplicaSchema schema, SchemaReports reports, LeaderPort port) {
+    SchemaPlanner(AppliedState<?> state, ReplicaSchema schema, SchemaReports reports, HeapQuota room, LeaderPort port) {
         this.state = state;
         this.schema = schema;
         this.reports = reports;
+        this.room = room;
         this.port = port;
     }
 
@@ -81,7 +85,7 @@ final class SchemaPlanner {
         SchemaChange next = null;
         if (schema.isCurrent()) {
             planned = schema.indices();
-            next = choose(planned, now);
+            next = choose(planned, latest, now);
         } else if (latest.applied().index() <= state.applied().index()
                 || !Objects.requireNonNull(latest.schema()).isCurrent()) {
             next = schema.description();
@@ -94,7 +98,7 @@ final class SchemaPlanner {
         return new Payload.SchemaChanged(next.text());
     }
 
-    private @Nullable SchemaChange choose(IndexStates indices, long now) {
+    private @Nullable SchemaChange choose(IndexStates indices, AppliedState<?> latest, long now) {
         if (schema.upgrade() != null && upgradedTo < state.managed().version) {
             upgradedTo = state.managed().version;
             return new SchemaChange(Step.UPGRADE, "");
@@ -131,7 +135,7 @@ final class SchemaPlanner {
         }
         schema.dropped().stream().filter(this::remains).forEach(name -> steps.add(new SchemaChange(Step.ERASE, name)));
         indices.building().stream()
-                .filter(id -> !indices.problems().containsKey(id) || mayRetry(id, now))
+                .filter(id -> !indices.problems().containsKey(id) || mayRetry(id, latest, now))
                 .forEach(id -> steps.add(new SchemaChange(Step.BUILD, id)));
         if (steps.isEmpty()) {
             return null;
@@ -168,13 +172,30 @@ final class SchemaPlanner {
         wakeAt = Deadline.earlier(wakeAt, askAt);
     }
 
-    /** Only a dry run shows whether the row was corrected or memory is free. */
-    private boolean mayRetry(String id, long now) {
+    /** Each attempt is an entry, so an idle group makes only one that is likely to succeed. */
+    private boolean mayRetry(String id, AppliedState<?> latest, long now) {
         wakeAt = Deadline.earlier(wakeAt, Deadline.after(now, SchemaReports.REPEAT_NANOS));
         Attempt last = attempts.get(id);
-        return last == null
-                || now - last.nanos()
-                        >= (last.otherEntries() == otherEntries() ? IDLE_RETRY_NANOS : SchemaReports.REPEAT_NANOS);
+        if (last == null || last.otherEntries() != otherEntries()) {
+            return last == null || now - last.nanos() >= SchemaReports.REPEAT_NANOS;
+        }
+        if (now - last.nanos() < IDLE_RETRY_NANOS) {
+            return false;
+        }
+        attempts.put(id, new Attempt(now, last.otherEntries()));
+        return !room.isNearlyFull() && acceptsNextRows(id, latest);
+    }
+
+    /** Only the state of the dry runs refuses a row. */
+    @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+    private static boolean acceptsNextRows(String id, AppliedState<?> latest) {
+        try {
+            var unused = Objects.requireNonNull(latest.schema())
+                    .evaluate(new SchemaChange(Step.BUILD, id), latest.applied().index() + 1);
+            return true;
+        } catch (EntityRefused blocked) {
+            return false;
+        }
     }
 
     private long otherEntries() {
