@@ -29,6 +29,7 @@ import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
+import io.murmuration.sharding.Sharding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,7 +86,10 @@ final class IncompatibleReleaseIT {
     }
 
     private static StateMachine<Entities<Long>> shop(String table, boolean lowerCase) {
-        Table<Voucher> used = Table.of(table, Voucher.class);
+        return shop(Table.of(table, Voucher.class), lowerCase);
+    }
+
+    private static StateMachine<Entities<Long>> shop(Table<Voucher> used, boolean lowerCase) {
         Index<Voucher, String> byCode =
                 used.index("code", voucher -> lowerCase ? voucher.code.toLowerCase(Locale.ROOT) : voucher.code);
         return Entities.startingFrom(0L, Redeem.class, Redeem::customer)
@@ -145,6 +149,60 @@ final class IncompatibleReleaseIT {
         nodes.follow("n1", invalid, "rebuild-index").exits(0);
         awaitIndexed(changed, 1);
         nodes.run("n1", "explain --wait").exits(0);
+    }
+
+    @Test
+    @Tag("slow")
+    void aServiceRefusesARenameAcceptsItsAliasAndDropsTheTable() throws IOException {
+        nodes = new AdminNodes(root, "n1");
+        ShardedService shop = start("n1").start(unreplicated(shop("used", false)));
+        result(shop.ready());
+        awaitLatestLevel("n1");
+        result(shop.ask(new Redeem("ann"), LONG));
+        assertNotReady(redeploy(shop("redeemed", false)), "table used");
+        assertThat(nodes.run("n1", "snapshot --service shop").exits(1).out()).contains("of-2 on n1: ");
+
+        shop = redeploy(shop(Table.of("redeemed", Voucher.class).formerly("used"), false));
+        result(shop.ready());
+        nodes.run("n1", "rebuild-index redeemed.code --service shop").exits(0);
+        awaitIndexed(shop, 1);
+        nodes.run("n1", "snapshot --service none").exits(2);
+        assertThat(nodes.run("n1", "snapshot --service shop --json")
+                        .exits(0)
+                        .json()
+                        .findValuesAsText("group"))
+                .containsExactlyInAnyOrder("shop-0-of-2", "shop-1-of-2", "shop-placement");
+
+        result(shop.ask(new Redeem("bob"), LONG)); // It is in no snapshot.
+        result(redeploy(Entities.startingFrom(0L, Redeem.class, Redeem::customer)
+                        .on(Redeem.class, (credit, redeem, meta) -> Applied.of(credit))
+                        .droppingTable("used")
+                        .build())
+                .ready());
+        await().atMost(LONG).until(() -> !nodes.run("n1", "explain").out().contains("table used"));
+        assertNotReady(redeploy(shop("used", false)), "was dropped with its data");
+    }
+
+    @Test
+    @Tag("slow")
+    void aRebuildBelowItsFeatureLevelNamesOnlyThatCause() throws IOException {
+        nodes = new AdminNodes(root, "n1");
+        result(nodes.start("n1", "-Dmurmuration.feature-level-max=6")
+                .start(Group.of(GROUP, shop("used", false)))
+                .ready());
+
+        assertThat(nodes.run("n1", "rebuild-index used.code").err())
+                .contains("needs feature level 7")
+                .doesNotContain("decode");
+    }
+
+    private static ShardedGroup<?> unreplicated(StateMachine<Entities<Long>> machine) {
+        return ShardedGroup.of(GROUP, machine, new ShardSettings(2, 1));
+    }
+
+    private ShardedService redeploy(StateMachine<Entities<Long>> machine) {
+        result(Sharding.get(running.get("n1").system()).stop(GROUP));
+        return running.get("n1").start(unreplicated(machine));
     }
 
     @Test
@@ -273,6 +331,7 @@ final class IncompatibleReleaseIT {
         awaitIndexed(client, customers.size());
 
         ShardedService third = restart("n3", "redeemed");
+        assertNotReady(third, "table used");
         await().atMost(LONG).until(() -> warnings("table used").size() == 2);
         assertThat(isReady("n3")).isFalse();
         assertThat(result(third.query(new Count("ann"), LONG)))

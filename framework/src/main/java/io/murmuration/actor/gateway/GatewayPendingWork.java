@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +23,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param copy asks this node's Machine for its tables, and completes on the callers' executor
  * @param catchUp completes when this node's replica has applied all that is committed
+ * @param storedIndex resolves a table's alias in the id of an index, because the log holds only stored names
  */
 record GatewayPendingWork(
         RequestSubmitter submitter,
         PendingPages pages,
         Function<Function<ManagedTables, RowPage<?>>, CompletionStage<Pending>> copy,
-        Function<Duration, CompletionStage<?>> catchUp)
+        Function<Duration, CompletionStage<?>> catchUp,
+        UnaryOperator<String> storedIndex)
         implements PendingWork {
     /** How long a change waits for this node's replica, so that the next list shows it. */
     private static final Duration CATCH_UP = Duration.ofSeconds(1);
@@ -80,7 +83,7 @@ record GatewayPendingWork(
     @Override
     public CompletionStage<Void> rebuildIndex(String index, Duration timeout) {
         RequestSubmitter.require(index != null, "The index is null; pass its name, such as \"orders.status\".");
-        return change(Kind.REBUILD_INDEX, index, timeout);
+        return change(Kind.REBUILD_INDEX, storedIndex.apply(index), timeout);
     }
 
     /** Leaves an id as it is, and turns a long or odd key into its id. */

@@ -34,6 +34,8 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.DropControl;
+import io.murmuration.machine.internal.Kinds;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.spi.Ancestry;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
@@ -284,7 +286,16 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     @Override
     public PendingWork pendingWork() {
         return new GatewayPendingWork(
-                submitter, pages, this::pending, timeout -> read(ReadContext::index, timeout, false));
+                submitter,
+                pages,
+                this::pending,
+                timeout -> read(ReadContext::index, timeout, false),
+                this::storedIndex);
+    }
+
+    private String storedIndex(String id) {
+        EntityState<?> entities = EntityState.in(machine.initial());
+        return entities == null ? id : Kinds.of(entities.schema()).storedIndex(id);
     }
 
     private CompletionStage<MachineMessage.Pending> pending(Function<ManagedTables, RowPage<?>> ofRows) {

@@ -12,9 +12,12 @@ import io.murmuration.actor.driver.Endpoint;
 import io.murmuration.actor.driver.VerifyDriver;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.text.Remedy;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -87,8 +90,9 @@ final class GatewayVerifier implements VerifyDriver.Host {
             callers.add(caller);
             driver.start(newId(), contacts(), deadline, progress, result -> {
                 callers.remove(caller);
-                StateComparison comparison =
-                        new StateComparison(group, result.index(), result.hashes(), result.unanswered());
+                Map<String, String> unanswered = new TreeMap<>(result.unanswered());
+                unanswered.replaceAll((node, why) -> Remedy.named(why, group));
+                StateComparison comparison = new StateComparison(group, result.index(), result.hashes(), unanswered);
                 completions.decided(caller, claim -> claim.complete(comparison));
             });
         }

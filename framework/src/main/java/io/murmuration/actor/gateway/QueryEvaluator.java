@@ -7,6 +7,7 @@ import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.RefusalCause;
@@ -72,7 +73,7 @@ public final class QueryEvaluator {
             String name = RequestSubmitter.name(SealedTypes.classOf(query));
             LOG.debug("[{} machine] a query failed query={} index={}", group, name, index, thrown);
             NotAppliedException.QueryFailed failed = new NotAppliedException.QueryFailed("The query " + name
-                    + " failed at index " + index + " of group " + group + ": " + describe(thrown)
+                    + " failed at index " + index + " of group " + group + ": " + Remedy.named(describe(thrown), group)
                     + (thrown instanceof EntityRefused
                                     || RefusalCause.of(thrown.toString()).isOfRange()
                             ? ""

@@ -47,7 +47,8 @@ final class ResultTranslator {
                             new NotAppliedException.KeyReused(
                                     aborted.why().replace(Reply.Aborted.FORMER_KEY_ADVICE, Reply.Aborted.KEY_ADVICE),
                                     index);
-                        case BACKLOG_FULL -> new NotAppliedException.Overloaded(aborted.why(), BACKLOG_RETRY);
+                        case BACKLOG_FULL ->
+                            new NotAppliedException.Overloaded(Remedy.named(aborted.why(), group), BACKLOG_RETRY);
                     });
         } else if (answer.reply().equals(Reply.Unencodable.EVICTED)) {
             caller.fail(new OutcomeUnknownException.ReplyLost(

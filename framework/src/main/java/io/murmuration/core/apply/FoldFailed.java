@@ -98,14 +98,28 @@ public final class FoldFailed extends RuntimeException {
 
     /** Creates the exception for a release whose kinds, tables or types do not fit the stored ones. */
     static FoldFailed misreads(String group, long index, List<String> differences, @Nullable Throwable symptom) {
+        return misreads(
+                group,
+                index,
+                differences,
+                " Stop the rollout, and roll this node back or deploy a corrected release.",
+                symptom);
+    }
+
+    /** The same after an import or a drop, which no rollback undoes. Each difference names its own remedy. */
+    static FoldFailed misreadsWithoutRollback(String group, long index, List<String> differences) {
+        return misreads(group, index, differences, "", null);
+    }
+
+    private static FoldFailed misreads(
+            String group, long index, List<String> differences, String advice, @Nullable Throwable symptom) {
         FoldFailed failure = new FoldFailed(
                 group,
                 index,
                 "the stored schema",
                 "Group " + group + ": this release would misread the stored data. "
                         + Remedy.named(String.join(" ", differences), group),
-                "This replica does not serve, and keeps its data. Stop the rollout, and"
-                        + " roll this node back or deploy a corrected release.",
+                "This replica does not serve, and keeps its data." + advice,
                 symptom);
         failure.schemaMismatch = true;
         return failure;

@@ -122,8 +122,14 @@ public final class SchemaEntries {
     }
 
     static void requireReadable(AppliedState<?> state, long index) {
-        List<String> refusals = Objects.requireNonNull(state.schema()).refusals();
+        ReplicaSchema schema = Objects.requireNonNull(state.schema());
+        List<String> refusals = schema.refusals();
         if (!refusals.isEmpty()) {
+            StoredSchema stored = StoredSchema.read(Objects.requireNonNull(state.table()));
+            if (stored != null
+                    && (stored.imported() || stored.dropped().stream().anyMatch(schema.kinds()::declares))) {
+                throw FoldFailed.misreadsWithoutRollback(state.blueprint().group(), index, refusals);
+            }
             throw FoldFailed.misreads(state.blueprint().group(), index, refusals, null);
         }
     }

@@ -1,5 +1,6 @@
 package io.murmuration.core.client;
 
+import io.murmuration.core.model.request.SystemCommand;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
@@ -179,6 +180,9 @@ final class ErrorMessages {
     }
 
     static String unknownType(String group, String leader, PendingCommand command) {
+        if (SystemCommand.of(command.command) != null) {
+            return "The feature level of group " + group + " is too low for this request, so it was not logged.";
+        }
         return leader + ", the leader of group " + group + ", or another member cannot decode this command of type "
                 + command.command.manifest()
                 + ", so it was not logged. If the type, one of its components or an enum constant is new, deploy it to"

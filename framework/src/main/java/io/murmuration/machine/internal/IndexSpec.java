@@ -178,12 +178,15 @@ public final class IndexSpec<T, V> implements Index<T, V> {
                 : null;
     }
 
-    /** What to say if the entries are not those of the rows, in a state with or without a description. */
+    /**
+     * What to say if the entries are not those of the rows, in a state with or without a description. Code that knows
+     * the group fills in its name.
+     */
     public static String mismatch(String id, boolean described) {
         return Refusals.INDEX_MISMATCH + " " + id
                 + (described
                         ? ". Once all members run the same function, run \"murmuration rebuild-index " + id
-                                + "\" for its group or service."
+                                + " --group <group>\"."
                         : ". If its function has changed, replace it with removedIn"
                                 + " and addedIn under a new machine version.");
     }

@@ -197,6 +197,12 @@ public final class Kinds implements Function<Object, String> {
         return storedNames.getOrDefault(relation, relation);
     }
 
+    /** The id of an index, given one that may begin with the current name of its table. */
+    public String storedIndex(String id) {
+        int dot = id.indexOf('.');
+        return dot < 0 ? id : storedName(id.substring(0, dot)) + id.substring(dot);
+    }
+
     /** The stored names of the relations that this release asks to delete. */
     public Set<String> dropping() {
         return dropping;

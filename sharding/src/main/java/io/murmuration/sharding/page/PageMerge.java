@@ -34,10 +34,10 @@ final class PageMerge {
         return new ReadRows(source, range.from(), next.or(range::until), range.limit());
     }
 
-    void add(int shard, Rows page) {
+    void add(int shard, String group, Rows page) {
         if (page.refusal().isPresent()) {
             throw new NotAppliedException.QueryFailed("Shard " + shard + " cannot return its part of a page. "
-                    + page.refusal().get());
+                    + page.refusal().get().replace("<group>", group));
         }
         for (int at = 0; at < page.keys().size(); at++) {
             String key = page.keys().get(at);

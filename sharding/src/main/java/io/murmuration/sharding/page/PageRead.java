@@ -85,7 +85,7 @@ final class PageRead<R> {
         ask(shard, wanted, rows -> {
             boolean last;
             synchronized (this) {
-                merge.add(shard, rows);
+                merge.add(shard, service.definition().groupName(shard), rows);
                 parts.add(new Part(shard, wanted, rows.checksum()));
                 last = parts.size() == service.slots().size();
             }

@@ -295,6 +295,9 @@ class StoredSchemaTest {
         deploy(teams(MEMBERS).droppingKind("rooms"));
 
         assertThat(StoredRelations.in(table())).contains("/rooms");
+        assertThat(leader.tasks.permitDrops(true))
+                .as("what a shard tells its service")
+                .isFalse();
     }
 
     @Test
@@ -314,6 +317,7 @@ class StoredSchemaTest {
         assertThat(StoredRelations.in(table())).containsExactly("/");
         assertThat(leader.machine.managed().timers()).isEmpty();
         assertRefused(teams(MEMBERS), "The table members was dropped");
+        assertThatThrownBy(() -> leader.restart(teams(MEMBERS).build())).hasMessageNotContaining("roll this node back");
         deploy(teamsWithoutRows());
         assertThat(findings()).isEmpty();
     }
@@ -357,6 +361,20 @@ class StoredSchemaTest {
         leader.pass(2_000);
         assertThat(count(MAIL.all())).isEqualTo(300);
         assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void aBlockedBuildLogsNothingInAnIdleGroup() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 0);
+        join(7, "x".repeat(2_000));
+        deploy(teams(MEMBERS).index(MAIL));
+        leader.pass(2_000);
+        long changes = schema().changes();
+
+        leader.pass(60_000);
+
+        assertThat(findings()).containsExactly(SchemaFinding.Kind.INDEX_BLOCKED);
+        assertThat(schema().changes()).isEqualTo(changes);
     }
 
     @Test

@@ -97,6 +97,7 @@ final class SchemaScenariosTest {
         group.deploy(HALVES, List.of(changed));
         group.pass(3);
         assertRefuses(List.of(changed), "is not built correctly");
+        assertRefuses(List.of(changed), "rebuild-index notes.round --group ");
         assertThat(group.query(group.leader(), new Round())).isEqualTo(List.of(3, 6));
 
         group.withholdsReports = false;
