@@ -39,7 +39,8 @@ public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kind
                     && !now.type().equals(part.type())
                     && !fits(name, StoredRelations.first(cells, name))) {
                 all.add("The " + StoredRelations.label(name) + " holds values of the type " + part.type()
-                        + ", but this release declares " + now.type() + ". If the class was renamed, add an alias."
+                        + ", but this release declares " + now.type() + ". If the class was renamed, add an alias"
+                        + " to pekko.serialization.jackson.murmuration-cbor.aliases."
                         + " Otherwise declare the stored type again, and change it with a migration.");
             }
         });
