@@ -41,12 +41,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Real nodes restart with a changed fold, and each way out that their message names is taken. */
+/** Real nodes restart with a changed fold. If replicas fold for themselves, each way out that they name is taken. */
 @Tag("extended")
 @Tag("parallel")
 final class ChangedFoldIT {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String ALARM = "gives other results";
+
+    private static final String FOLDING = "-Dmurmuration.feature-level-max=6";
 
     @TempDir
     Path folder;
@@ -69,12 +71,16 @@ final class ChangedFoldIT {
 
     /** A release that debits only a part of each transfer. No reply shows that. */
     private static StateMachine<Entities<Long>> wallets(long divisor) {
+        return wallets(divisor, 0);
+    }
+
+    private static StateMachine<Entities<Long>> wallets(long divisor, long fee) {
         return Entities.startingFrom(0L, Change.class, Change::account)
                 .on(Credit.class, (balance, credit, meta) -> Applied.of(balance + credit.amount()))
                 .on(
                         Transfer.class,
                         (balance, transfer, meta) -> Applied.of(balance - transfer.amount() / divisor)
-                                .emit(transfer.to(), new Credit(transfer.to(), transfer.amount())))
+                                .emit(transfer.to(), new Credit(transfer.to(), transfer.amount() - fee)))
                 .answering(Balance.class, Balance::account, (balance, query) -> balance)
                 .emitting(Credit.class)
                 .build(Balance.class);
@@ -93,33 +99,51 @@ final class ChangedFoldIT {
     }
 
     @Test
-    void entitiesOnDiskStopUntilTheChangeIsAccepted() {
+    void entitiesKeepTheirPastAndUseTheChangedFoldFromThenOn() {
+        try (LocalCluster cluster = new LocalCluster(folder, 1)) {
+            recordTransfer(cluster);
+            assertThat(checkRelease(cluster.dataDirectory(1)))
+                    .contains(ALARM, "Differences: 1. Verdict: needs a step.");
+
+            Replica<?> changed = cluster.start(1, "disk").start(changedWallets());
+            assertThat(join(changed.query(new Balance("a"), LONG))).isEqualTo(40);
+            join(changed.ask(new Transfer("a", "b", 20), LONG));
+            assertThat(join(changed.query(new Balance("a"), LONG))).isEqualTo(30);
+        }
+    }
+
+    /** Leaves a backup, and a stopped node with a later transfer in its log, in which the kit finds the change. */
+    private void recordTransfer(LocalCluster cluster, String... options) {
         Group<?> first = Group.of("wallets", wallets(1));
+        Replica<?> replica = cluster.start(1, "disk", options).start(first);
+        join(replica.ask(new Credit("a", 100), LONG));
+        join(replica.admin().snapshot(LONG));
+        join(join(replica.admin().backup(LONG))
+                .source()
+                .runWith(
+                        FileIO.toPath(folder.resolve("backup")), cluster.node(1).system()));
+        transfer(replica);
+        cluster.stop(1);
+        assertThat(ReplayTestKit.check(cluster.dataDirectory(1), first).commands())
+                .isEqualTo(2);
+        assertThatThrownBy(() -> ReplayTestKit.check(cluster.dataDirectory(1), changedWallets()))
+                .hasMessageContainingAll(ALARM, "the entities", "Transfer");
+    }
+
+    @Test
+    void entitiesAtLevel6StopUntilTheChangeIsAccepted() {
         Group<?> changed = changedWallets();
         try (LocalCluster cluster = new LocalCluster(folder, 1)) {
-            Replica<?> replica = cluster.start(1, "disk").start(first);
-            join(replica.ask(new Credit("a", 100), LONG));
-            join(replica.admin().snapshot(LONG));
-            join(join(replica.admin().backup(LONG))
-                    .source()
-                    .runWith(
-                            FileIO.toPath(folder.resolve("backup")),
-                            cluster.node(1).system()));
-            transfer(replica);
-            cluster.stop(1);
-            assertThat(ReplayTestKit.check(cluster.dataDirectory(1), first).commands())
-                    .isEqualTo(2);
-            assertThatThrownBy(() -> ReplayTestKit.check(cluster.dataDirectory(1), changed))
-                    .hasMessageContainingAll(ALARM, "the entities", "Transfer");
+            recordTransfer(cluster, FOLDING);
             assertThat(checkRelease(cluster.dataDirectory(1))).contains(ALARM, "Differences: 1. Verdict: breaking.");
 
-            Replica<?> stopped = cluster.start(1, "disk").start(changed);
+            Replica<?> stopped = cluster.start(1, "disk", FOLDING).start(changed);
             String range = alarmOf(stopped).replaceAll("(?s).*\\[\"(wallets:.*)\"].*", "$1");
             assertThatThrownBy(() -> join(stopped.query(new Balance("a"), Duration.ofMillis(200))))
                     .hasMessageContaining(ALARM);
             cluster.stop(1);
 
-            Replica<?> accepted = cluster.start(1, "disk", "-Dmurmuration.accept-changed-replay.0=" + range)
+            Replica<?> accepted = cluster.start(1, "disk", FOLDING, "-Dmurmuration.accept-changed-replay.0=" + range)
                     .start(changed);
             assertThat(join(accepted.query(new Balance("a"), LONG))).isEqualTo(70);
             long end = Long.parseLong(range.substring(range.indexOf('-') + 1));
@@ -132,12 +156,27 @@ final class ChangedFoldIT {
 
     @Test
     @Tag("slow")
-    void aShardKeepsItsDataUntilTheRollback() {
+    void theKitComparesTheLoggedCommandsThatShardsSend() {
+        ShardedGroup<Entities<Long>> wallets =
+                ShardedGroup.of("wallets", wallets(1), ShardSettings.ofShards(2).withReplicationFactor(1));
+        try (LocalCluster cluster = new LocalCluster(folder, 1)) {
+            transfer(cluster.start(1, "heap").start(wallets));
+            cluster.stop(1);
+            Path data = cluster.dataDirectory(1);
+            assertThat(ReplayTestKit.check(data, wallets)).isEqualTo(new ReplayTestKit.Result(2, false));
+            assertThatThrownBy(() -> ReplayTestKit.check(data, wallets.withMachine(wallets(1, 5))))
+                    .hasMessageContainingAll("is in the effects or sent commands", "only new commands are affected");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aShardAtLevel6KeepsItsDataUntilTheRollback() {
         ShardedGroup<Entities<Long>> wallets =
                 ShardedGroup.of("wallets", wallets(1), ShardSettings.ofShards(2).withReplicationFactor(1));
         ShardedGroup<Entities<Long>> changed = wallets.withMachine(wallets(2));
         try (LocalCluster cluster = new LocalCluster(folder, 1)) {
-            ShardedService service = cluster.start(1, "heap").start(wallets);
+            ShardedService service = cluster.start(1, "heap", FOLDING).start(wallets);
             join(service.ask(new Credit("a", 100), LONG));
             transfer(service);
             cluster.stop(1);
@@ -151,14 +190,14 @@ final class ChangedFoldIT {
             assertThatThrownBy(() -> ReplayTestKit.check(dataDirectory, Group.of("other", wallets(1))))
                     .hasMessageContaining("no replica of \"other\"");
 
-            ShardedService stopped = cluster.start(1, "heap").start(changed);
+            ShardedService stopped = cluster.start(1, "heap", FOLDING).start(changed);
             await().atMost(LONG)
                     .untilAsserted(() -> assertThatThrownBy(
                                     () -> join(stopped.query(new Balance("a"), Duration.ofMillis(300))))
                             .hasMessageContaining(ALARM));
             cluster.stop(1);
 
-            assertThat(join(cluster.start(1, "heap").start(wallets).query(new Balance("a"), LONG)))
+            assertThat(join(cluster.start(1, "heap", FOLDING).start(wallets).query(new Balance("a"), LONG)))
                     .isEqualTo(40);
         }
     }
