@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowingConsumer;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -89,7 +90,62 @@ final class ServicesUpgradeIT {
         run(release, true);
     }
 
+    /** The test takes no snapshot, so each node restarts on a log with results of the other fold. */
+    @OnNewestRelease
+    @Tag("slow")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void aChangedFoldIsRolledOutAndBackWithoutAVersion(Release release) throws Exception {
+        underLoad(release, false, nodes -> {
+            nodes.forEach(node -> replace(node, JvmNode::terminate, null));
+            nodes.forEach(this::awaitLoggedResults);
+            JvmNode n1 = nodes.get(0);
+            List<JvmNode> others = nodes.subList(1, nodes.size());
+            String changed = "-D" + TableJobs.CHANGED + "=true";
+
+            replace(withOptions(n1, changed), JvmNode::terminate, null);
+            leadWithFold(n1, true);
+            others.forEach(node -> replace(withOptions(node, changed), JvmNode::terminate, null));
+
+            succeed(n1, "lead " + n1.name());
+            replace(withOptions(n1), JvmNode::kill, null);
+            leadWithFold(n1, false);
+            others.forEach(node -> replace(withOptions(node), JvmNode::terminate, null));
+        });
+    }
+
+    /** The release's own entries are folded again until the snapshot that follows the activation. */
+    private void awaitLoggedResults(JvmNode node) {
+        awaitAllReplicas(node, "featureLevel=" + FeatureLevel.LATEST + ",");
+        eventually()
+                .untilAsserted(() -> assertThat(onEachReplica(node, "status"))
+                        .filteredOn(status -> status.contains(TableJobs.SERVICE) && !status.contains("-placement"))
+                        .hasSize(TableJobs.SHARDS)
+                        .allMatch(Pattern.compile("snapshot=[1-9]").asPredicate()));
+    }
+
+    /** Callers get the results of this node's fold, and the followers store them although theirs is the other one. */
+    private void leadWithFold(JvmNode node, boolean changed) {
+        succeed(node, "lead " + node.name());
+        int before = lastJob.get();
+        eventually()
+                .until(() -> IntStream.rangeClosed(before + 1, lastJob.get())
+                                .mapToObj(job -> replies.get("start " + TableJobs.SERVICE + " " + job))
+                                .filter(reply -> reply != null && reply.startsWith(TableJobs.CHANGED_REPLY) == changed)
+                                .count()
+                        >= 10);
+        requireEqualReplicas(node);
+    }
+
     private void run(Release release, boolean withEntities) throws Exception {
+        underLoad(release, withEntities, nodes -> {
+            upgrade(nodes, release);
+            rollBack(nodes.get(0), release);
+            activate(nodes);
+        });
+    }
+
+    private void underLoad(Release release, boolean withEntities, ThrowingConsumer<List<JvmNode>> deployments)
+            throws Exception {
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         try (JvmCluster cluster = JvmCluster.create()) {
             // A killed JVM leaves RocksDB's native library in its temporary directory.
@@ -113,9 +169,7 @@ final class ServicesUpgradeIT {
                 nodes.forEach(this::serve);
                 var unused =
                         load.scheduleWithFixedDelay(this::startJob, 0, 25L * targets.size(), TimeUnit.MILLISECONDS);
-                upgrade(nodes, release);
-                rollBack(nodes.get(0), release);
-                activate(nodes);
+                deployments.accept(nodes);
                 load.shutdown();
                 assertThat(load.awaitTermination(LONG.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
@@ -332,7 +386,7 @@ final class ServicesUpgradeIT {
     private static void requireNothingUnreadable(JvmNode node) {
         assertThat(node.printed())
                 .doesNotContain("cannot be used", "has no state", "cannot read", "was dropped", "diverge")
-                .doesNotContain("durable.mark", "lost its end", "gives other results", "replay check");
+                .doesNotContain("durable.mark", "lost its end", "gives other results", "replay check", "replica stops");
     }
 
     private void awaitAllReplicas(JvmNode node, String inStatus) {

@@ -33,6 +33,13 @@ record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) impleme
     static final String SERVICE = "sharded-tables";
     static final int SHARDS = 2;
 
+    /** The system property of a release that has other replies and row keys, but the same machine version. */
+    static final String CHANGED = "jobs.changed";
+
+    /** How the replies of that release begin. */
+    static final String CHANGED_REPLY = "00000000-0000-0000-";
+
+    private static final boolean IS_CHANGED = Boolean.getBoolean(CHANGED);
     private static final int WORKERS = 16;
     private static final Table<Jobs.Finish> DONE = Table.of("done", Jobs.Finish.class);
     private static final Index<Jobs.Finish, Jobs.Step> BY_STEP = DONE.index("step", Jobs.Finish::step);
@@ -104,14 +111,15 @@ record TableJobs(GroupClient client, FeedConsumer<Jobs.Finish> consumer) impleme
 
     /** The request waits behind the effect, so that some are pending at every restart. */
     private static Applied<Worker, UUID> begin(Worker worker, Rows rows, Jobs.Start start, Meta meta) {
-        return note(Applied.of(worker, meta.id()), rows, new Jobs.Finish(start.job(), Jobs.Step.START), meta)
+        UUID reply = IS_CHANGED ? new UUID(0, meta.index()) : meta.id();
+        return note(Applied.of(worker, reply), rows, new Jobs.Finish(start.job(), Jobs.Step.START), meta)
                 .schedule("timer-" + meta.index(), Jobs.DELAY, new Jobs.Finish(start.job(), Jobs.Step.TIMER))
                 .emit(start.key(), new Jobs.Work(start.job()))
                 .request(start.key(), new Approve(start.job()));
     }
 
     private static <R> Applied<Worker, R> note(Applied<Worker, R> result, Rows rows, Jobs.Finish step, Meta meta) {
-        rows.put(DONE, Long.toString(meta.index()), step);
+        rows.put(DONE, (IS_CHANGED ? "changed-" : "") + meta.index(), step);
         return result.publish(step);
     }
 
