@@ -96,8 +96,15 @@ final class Callers {
         placed(node, sale, send(node, sale));
     }
 
+    /** Any running release may have led. Whichever fee it has acknowledged must stay. */
     private void placed(Node node, Sale sale, int reply) {
-        int fee = life.release.version + life.release.surcharge;
+        int version = life.release.version;
+        int charged = reply
+                - life.model.spent.getOrDefault(sale.customer(), 0)
+                - sale.price().cents();
+        boolean possible =
+                life.cluster.nodes.stream().anyMatch(any -> any.release().mayAdd(charged - version));
+        int fee = possible ? charged : version + life.release.surcharge;
         WrongAnswer.unlessEqual(node, sale, reply, life.model.place(sale, fee, node.release().form));
     }
 

@@ -34,6 +34,12 @@ final class Edits {
 
     static final List<Variant> BEHAVIOR = List.of(
             edit("change-fold", (life, next) -> next.version++),
+            edit("change-fold-without-version", (life, next) -> next.surcharge++),
+            edit("change-fold-and-add-table", (life, next) -> {
+                next.surcharge++;
+                addTable(life, next);
+            }),
+            edit("tidy-fold", (life, next) -> next.roundabout = !next.roundabout),
             edit("repair-state", (life, next) -> next.repairs.add(++next.version)),
             edit("change-query", (life, next) -> next.newestFirst = !next.newestFirst));
 
@@ -55,21 +61,13 @@ final class Edits {
                             next.indices.add(new MailIndex(retireIndex(next), life.nextNumber(), next.version, 0))));
 
     static final List<Variant> DROPS = List.of(
-            drop("drop-table", (life, next) -> next.droppedTables.add(removeTable(life, next))),
-            drop("drop-kind", (life, next) -> next.droppedKinds.add(removeKind(life, next))));
+            edit("drop-table", (life, next) -> next.droppedTables.add(removeTable(life, next))),
+            edit("drop-kind", (life, next) -> next.droppedKinds.add(removeKind(life, next))));
 
     private Edits() {}
 
     private static Variant edit(String name, BiConsumer<Life, Release> edit) {
         return new Variant(name, life -> life.rollout.deploy(next -> edit.accept(life, next)));
-    }
-
-    /** The writes to what is dropped must be in a snapshot. */
-    private static Variant drop(String name, BiConsumer<Life, Release> edit) {
-        return new Variant(name, life -> {
-            life.cluster.nodes.forEach(Node::snapshot);
-            life.rollout.deploy(next -> edit.accept(life, next));
-        });
     }
 
     static void addTable(Life life, Release next) {

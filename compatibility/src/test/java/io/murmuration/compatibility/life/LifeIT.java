@@ -10,7 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("parallel")
 final class LifeIT {
-    private static final String SAMPLE = "rename-table-without-alias:LOG,change-index-function:SNAPSHOT,reshard:MIXED";
+    private static final String SAMPLE = "rename-table-without-alias:LOG,change-fold-without-version:LOG,"
+            + "change-index-function:SNAPSHOT,reshard:MIXED";
 
     @Test
     void aServiceAnswersLikeItsModelOrRefusesWithAdviceThatWorks(@TempDir Path directory) throws Exception {

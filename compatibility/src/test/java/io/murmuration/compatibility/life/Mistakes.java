@@ -2,7 +2,9 @@ package io.murmuration.compatibility.life;
 
 import static io.murmuration.compatibility.life.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.NotAppliedException;
 import io.murmuration.compatibility.life.Release.MailIndex;
 import io.murmuration.compatibility.life.Release.Name;
 import java.util.List;
@@ -38,7 +40,8 @@ final class Mistakes {
                                     "amount\\d",
                                     "add a JacksonMigration",
                                     (next, advice) -> next.migrateTo(next.form)))),
-            new Variant("change-fold-without-version", Mistakes::changeFold));
+            new Variant("throw-in-fold", Mistakes::throwInFold),
+            new Variant("randomize-fold", Mistakes::randomizeFold));
 
     private static final String FORMERLY = "formerly\\(\"(\\w+)\"\\)";
 
@@ -89,10 +92,9 @@ final class Mistakes {
                 life,
                 next -> Edits.removeTable(life, next),
                 Refusal.correctedBy(
-                                "table notes",
-                                "droppingTable\\(\"(\\w+)\"\\)",
-                                (next, advice) -> next.droppedTables.add(advice.group(1)))
-                        .orThen(snapshotFirst(life)));
+                        "table notes",
+                        "droppingTable\\(\"(\\w+)\"\\)",
+                        (next, advice) -> next.droppedTables.add(advice.group(1))));
     }
 
     private static void forgetKind(Life life) {
@@ -100,17 +102,9 @@ final class Mistakes {
                 life,
                 next -> Edits.removeKind(life, next),
                 Refusal.correctedBy(
-                                "kind vouchers",
-                                "droppingKind\\(\"(\\w+)\"\\)",
-                                (next, advice) -> next.droppedKinds.add(advice.group(1)))
-                        .orThen(snapshotFirst(life)));
-    }
-
-    private static Refusal snapshotFirst(Life life) {
-        return Refusal.correctedBy(
-                "drops the (table notes|kind vouchers)",
-                "Start the previous release.*murmuration snapshot.* on every member",
-                (same, advice) -> life.rollout.snapshotWithDeployed());
+                        "kind vouchers",
+                        "droppingKind\\(\"(\\w+)\"\\)",
+                        (next, advice) -> next.droppedKinds.add(advice.group(1))));
     }
 
     private static void changeIndexFunction(Life life) {
@@ -146,17 +140,33 @@ final class Mistakes {
                         (next, advice) -> next.packageAlias = true));
     }
 
-    /** A replica notices a changed fold only if it replays one of its commands. */
-    private static void changeFold(Life life) {
+    /** The caller's idempotency key stays free, and the timer and the answer wait for the fix. */
+    private static void throwInFold(Life life) {
+        Application.Sale failing = life.callers.sale("m0");
+        Application.Sale stuck = life.callers.sale("m1");
+        life.rollout.deploy(next -> {
+            next.failingOrder = failing.id();
+            next.stuckOrder = stuck.id();
+        });
+        assertThatThrownBy(() -> life.callers.place(failing))
+                .isInstanceOf(NotAppliedException.FoldThrew.class)
+                .hasMessageContaining("a planted bug");
+        life.callers.place(stuck);
+        eventually(() -> assertThat(life.cluster.findings())
+                .anyMatch(finding ->
+                        Advice.RETRY_TIMERS.printed.matcher(finding.message()).find()));
+        life.operator.expect(Advice.RETRY_TIMERS);
+        life.rollout.deploy(next -> {
+            next.failingOrder = "";
+            next.stuckOrder = "";
+        });
+        life.callers.place(failing);
+    }
+
+    /** No replica could compute these results again. */
+    private static void randomizeFold(Life life) {
+        life.rollout.deploy(next -> next.jitter = 1000);
         life.callers.write();
-        life.operator.settle();
-        attempt(
-                life,
-                next -> next.surcharge++,
-                Refusal.correctedBy(
-                        "A fold has changed", "makes the change under a new machine version", (next, advice) -> {
-                            next.surcharge--;
-                            next.version++;
-                        }));
+        life.rollout.deploy(next -> next.jitter = 0);
     }
 }

@@ -159,7 +159,7 @@ final class Node {
         shards().forEach(Node::snapshot);
     }
 
-    static void snapshot(Replica<?> shard) {
+    private static void snapshot(Replica<?> shard) {
         join(shard.read(state -> true));
         join(shard.admin().snapshot(TIMEOUT));
     }

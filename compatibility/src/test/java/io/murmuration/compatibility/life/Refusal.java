@@ -12,29 +12,19 @@ import java.util.regex.Pattern;
  * @param cause a regular expression for what the message must name
  * @param advice one for the remedy that it must give
  * @param correction applies that remedy to the refused release, with the values that the message has printed
- * @param then how the corrected release may be refused in turn
  */
-record Refusal(
-        String cause, String advice, BiFunction<Release, MatchResult, Release> correction, Optional<Refusal> then) {
+record Refusal(String cause, String advice, BiFunction<Release, MatchResult, Release> correction) {
     private static final String GO_BACK = "(?i)roll (this node |that node )?back|previous release"
             + "|deploy (the|a) release (that (applied|wrote|declares)|with"
             + " version)|deploy that version|deploy a version that can";
 
     /** A refusal whose remedy is to deploy the release that ran before. */
     static Refusal returningTo(Release deployed, String cause) {
-        return new Refusal(cause, GO_BACK, (refused, advice) -> deployed, Optional.empty());
+        return new Refusal(cause, GO_BACK, (refused, advice) -> deployed);
     }
 
     static Refusal correctedBy(String cause, String advice, BiConsumer<Release, MatchResult> edit) {
-        return new Refusal(
-                cause,
-                advice,
-                (refused, printed) -> refused.with(next -> edit.accept(next, printed)),
-                Optional.empty());
-    }
-
-    Refusal orThen(Refusal next) {
-        return new Refusal(cause, advice, correction, Optional.of(next));
+        return new Refusal(cause, advice, (refused, printed) -> refused.with(next -> edit.accept(next, printed)));
     }
 
     /** The advice, if the message also names the cause. */

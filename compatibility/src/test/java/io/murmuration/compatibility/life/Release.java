@@ -44,6 +44,14 @@ public final class Release {
     public int version;
     /** Changes a fold regardless of the machine version. */
     public int surcharge;
+    /** That fold also adds a random number of cents, up to this one. */
+    public int jitter;
+    /** Whether it reaches the same result with other calls. */
+    public boolean roundabout;
+    /** The order for which it throws. */
+    public String failingOrder = "";
+    /** The order whose timer and answer have a fold that throws. */
+    public String stuckOrder = "";
     /** The machine versions that have an upgrade command. */
     public List<Integer> repairs = new ArrayList<>();
 
@@ -94,6 +102,11 @@ public final class Release {
 
     List<MailIndex> liveIndices() {
         return indices.stream().filter(index -> index.removedIn() == 0).toList();
+    }
+
+    /** Whether its fold can add this to the fee of the machine version. */
+    boolean mayAdd(int cents) {
+        return cents >= surcharge && cents <= surcharge + jitter;
     }
 
     void migrateTo(int next) {

@@ -42,15 +42,6 @@ final class Rollout {
         life.callers.sendPostponed();
     }
 
-    /** Returns the node that has refused a drop to the deployed release, and takes snapshots. */
-    void snapshotWithDeployed() {
-        life.cluster.run(order.get(0), life.release);
-        for (Node node : order) {
-            eventually(() -> assertThat(node.shards()).hasSize(life.release.shards));
-            node.shards().forEach(Node::snapshot);
-        }
-    }
-
     private void shuffle() {
         order = Plan.shuffled(life.cluster.nodes, life.random);
     }
@@ -111,7 +102,7 @@ final class Rollout {
         if (life.random.nextBoolean()) { // The previous release must still start.
             roll(life.release, Optional.empty());
         }
-        roll(refusal.correction().apply(refused, advice), refusal.then());
+        roll(refusal.correction().apply(refused, advice), Optional.empty());
     }
 
     private void okToStopAnother(Node restarted, int exitCode) {
