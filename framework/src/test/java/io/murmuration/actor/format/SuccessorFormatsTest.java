@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,18 @@ class SuccessorFormatsTest {
 
         assertThat(SnapshotFormat.successor(Blocks.of(HexFormat.of().parseHex(SUCCESSOR))))
                 .isEqualTo(new SuccessorSnapshot(start, entries, STATE));
+    }
+
+    @Test
+    void aRecoveredLogHoldsAResultOfSeveralBlocks() {
+        RestorePoint start = new RestorePoint(7, new EntryId(1_010, 3), List.of("n1"), 7, Predecessors.NONE);
+        byte[] result = new byte[3 * Blocks.BLOCK_BYTES];
+        new SplittableRandom(1).nextBytes(result);
+        List<Entry> entries =
+                List.of(new Entry(new EntryId(1, 2), 1_000, new Payload.Evaluated(new Payload.Tick(), result)));
+
+        assertThat(SnapshotFormat.successor(SnapshotFormat.successorPrefix(start, entries, 0)))
+                .isEqualTo(new SuccessorSnapshot(start, entries, Blocks.of()));
     }
 
     private static String hex(Blocks bytes) {
