@@ -23,6 +23,9 @@ final class Delta {
     /** How far the search tries only the offsets that follow from an edit in place, before it indexes the base. */
     private static final int NEAR_BYTES = 64;
 
+    /** After this many blocks without a match, the search skips ahead. */
+    private static final int SEARCHED_BLOCKS = 8;
+
     private final byte[] base;
     private final byte[] value;
     private final ByteBuffer valueWords;
@@ -61,12 +64,15 @@ final class Delta {
         RowOutput out = new RowOutput().number(value.length);
         int written = 0;
         int shift = 0;
+        int misses = 0;
         for (int at = 0; at <= value.length - MATCH_BYTES; ) {
             int from = find(at, shift, at - written > NEAR_BYTES);
             if (from < 0) {
-                at++;
+                // A match is extended backwards, so ever longer parts of new bytes need not be searched.
+                at += ++misses % (SEARCHED_BLOCKS * blockBytes()) == 0 ? (at - written) / 8 : 1;
                 continue;
             }
+            misses = 0;
             while (at > written && from > 0 && value[at - 1] == base[from - 1]) {
                 at--;
                 from--;

@@ -66,4 +66,13 @@ class DeltaTest {
                     .isLessThan(value.length() + 10);
         }
     }
+
+    @Test
+    void theBaseIsFoundAfterALongInsertion() {
+        Random random = new Random(1);
+        String base = noise(random, 300_000);
+
+        assertThat(sizeOf(base, noise(random, 100_000) + base + "end", "the insertion"))
+                .isLessThan(100_100);
+    }
 }
