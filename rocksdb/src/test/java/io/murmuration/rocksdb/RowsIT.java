@@ -257,6 +257,31 @@ final class RowsIT {
         assertThat(join(books.admin().verify(LONG)).consistent()).isTrue();
     }
 
+    @Test
+    void membersWithoutAHashStayAtLevelSixUntilThatIsAccepted() {
+        cluster = new LocalCluster(folder, 2);
+        var members = List.of(start(1, books().index(TITLE), LEVEL_SIX), start(2, books().index(TITLE), LEVEL_SIX));
+        join(members.get(0).ask(new Rename("a", "Title"), LONG));
+        for (var member : members) {
+            join(member.query(new Title("a"), LONG));
+            join(member.admin().snapshot(LONG));
+        }
+        Index<Book, Integer> changed =
+                Index.of("title", Book.class, book -> book.title().length());
+
+        var held = List.of(start(1, books().index(changed)), start(2, books().index(changed)));
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(held)
+                        .anySatisfy(member -> assertThat(join(member.explain()).toString())
+                                .contains("n1: An index does not match", "accept-missing-hashes = [\"books\"]")));
+        assertThat(join(held.get(0).status()).featureLevel()).isEqualTo(6);
+
+        String accept = "-Dmurmuration.accept-missing-hashes.0=boo*";
+        start(1, books().index(changed), accept);
+        var books = start(2, books().index(changed), accept);
+        await().atMost(LONG).until(() -> join(books.status()).featureLevel() == 7);
+    }
+
     private static void discardFailing(Replica<?> books) {
         PendingWork work = books.admin().pendingWork();
         join(work.discardEffect(

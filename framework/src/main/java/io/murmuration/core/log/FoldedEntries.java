@@ -25,7 +25,6 @@ public final class FoldedEntries {
     private boolean entities;
     private boolean acceptsMissingHashes;
     private long comparisons;
-    private boolean machineReady;
     private long stamp;
     private int asked;
     private long askAt = Deadline.NEVER;
@@ -57,13 +56,12 @@ public final class FoldedEntries {
     }
 
     void machineReady() {
-        machineReady = true;
         stamp = 0;
     }
 
     /** A number that changes when this replica's state is loaded or replaced; 0 if no leader needs it. */
     long stamp(long now) {
-        if (stamp == 0 && machineReady) {
+        if (stamp == 0) {
             stamp = (now & Long.MAX_VALUE) | 1;
         }
         return areFoldedUnder(state.members()) ? stamp : 0;

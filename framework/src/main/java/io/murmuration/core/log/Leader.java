@@ -455,9 +455,9 @@ final class Leader {
             CapabilityAnnouncement announcement = CapabilityAnnouncement.parse(known.types());
             versions.onAnnouncement(from, announcement.names());
             rollout.announced(from, announcement);
+            activation.gate().announced(from, known.sequence(), now);
             activation.announced(from, new Support(announcement.featureLevel(), announcement.machineVersion()), now);
             settings.announced(from, announcement.settings());
-            activation.gate().announced(from, known.sequence(), now);
         } else if (message instanceof LogRpc.LineageWanted) {
             replication.lineageWanted(from, now);
         } else if (message instanceof LogRpc.LevelConfirmed confirmed) {

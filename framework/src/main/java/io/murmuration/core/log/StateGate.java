@@ -51,7 +51,6 @@ final class StateGate {
     private long comparison;
     private long membersIndex;
     private long pauseNanos;
-    private boolean stateReplaced;
     private List<String> differing = List.of();
     private List<String> missing = List.of();
     private @Nullable String problem;
@@ -83,7 +82,6 @@ final class StateGate {
             phase = Phase.COMPARING;
             comparison = state.folded().nextComparison();
             membersIndex = state.membersIndex();
-            stateReplaced = false;
         }
     }
 
@@ -106,15 +104,14 @@ final class StateGate {
         return phaseEnds;
     }
 
-    /** A member has announced its {@link FoldedEntries#stamp}. A restart or a reseed cuts the pause short. */
+    /**
+     * A member has announced its {@link FoldedEntries#stamp}. After a restart or a reseed it may have another state, so
+     * the last comparison is void whatever it has found, and the next one follows soon.
+     */
     void announced(Peer peer, long stamp, long now) {
         Long before = stamp == 0 ? null : stamps.put(peer.node(), stamp);
-        stateReplaced |= stamp != 0 && (before == null || before != stamp);
-        shortenPause(now);
-    }
-
-    private void shortenPause(long now) {
-        if (stateReplaced && phase == Phase.PAUSED) {
+        if (before != null && before != stamp && phase != Phase.DUE) {
+            phase = Phase.PAUSED;
             phaseEnds = Deadline.earlier(phaseEnds, Deadline.after(now, timeouts(RETRY_TIMEOUTS)));
         }
     }
@@ -170,7 +167,6 @@ final class StateGate {
         pauseNanos = Math.min(PAUSE_NANOS_MAX, Math.max(timeouts(timeoutsMin), 2 * pauseNanos));
         phase = Phase.PAUSED;
         phaseEnds = Deadline.after(now, pauseNanos);
-        shortenPause(now);
     }
 
     private String difference(boolean hasMajority) {

@@ -115,6 +115,25 @@ final class StateGateTest {
     }
 
     @Test
+    void aHashDoesNotCountOnceItsMemberHasRestarted() {
+        lead(THREE.withFeatureLevel(6));
+        long earlier = log.comparison();
+        announce(3);
+        respond(log.compared(earlier, EQUAL, Map.of(), now));
+        assertThat(level()).isEqualTo(6);
+
+        pause();
+        down = "b";
+        compare(EQUAL);
+        down = "";
+        announce(5);
+        pause();
+        assertThat(level()).isEqualTo(6);
+        compare(EQUAL);
+        assertThat(level()).isEqualTo(7);
+    }
+
+    @Test
     void aComparisonFromBeforeAConfigurationDoesNotCount() {
         lead(THREE.withFeatureLevel(6));
         long earlier = log.comparison();
