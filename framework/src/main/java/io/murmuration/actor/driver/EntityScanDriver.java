@@ -211,6 +211,9 @@ final class EntityScanDriver {
         if ((first || slice.ended()) && !sentence().isEmpty()) {
             host.log().warn("[{} machine] {}", replica.label(), sentence());
             report();
+        } else if (slice.ended() && found.isEmpty() && core.appliedState().logsResults()) {
+            // The others may still hold a report of this node's previous release.
+            replica.sendToMachines(host, core.members(), new MachineRpc.CannotRead(List.of()));
         }
         if (slice.ended()) {
             distrust(slice.failure() == null ? result.scan().mismatched() : List.of());

@@ -24,7 +24,11 @@ final class WithheldEntities {
     private final Map<String, Report> reports = new TreeMap<>();
 
     void reported(String node, List<String> keys, long now) {
-        reports.put(node, new Report(new HashSet<>(keys), Deadline.after(now, MachineRpc.CannotRead.VALID_NANOS)));
+        if (keys.isEmpty()) {
+            reports.remove(node);
+        } else {
+            reports.put(node, new Report(new HashSet<>(keys), Deadline.after(now, MachineRpc.CannotRead.VALID_NANOS)));
+        }
     }
 
     /** A member that has stopped or was rolled back no longer repeats its report. */

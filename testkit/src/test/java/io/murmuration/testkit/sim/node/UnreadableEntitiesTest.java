@@ -168,6 +168,22 @@ final class UnreadableEntitiesTest {
     }
 
     @Test
+    void aCleanScanWithdrawsTheReportOfThePreviousRelease() {
+        Image<?> image = image(1, key -> true);
+        Member leader = leader(image);
+        Entry description = leader.describe();
+        Member upgraded = follower(STRICT, image);
+        pass(100);
+        assertThat(leader.refuses("k0")).isTrue();
+
+        upgraded.stop();
+        follower(LENIENT, image).driver.receive(new MachineMessage.Committed(List.of(description), false));
+        pass(200);
+
+        assertThat(leader.refuses("k0")).isFalse();
+    }
+
+    @Test
     void anEntityBeyondTheBoundIsReportedFromItsFirstFailureOn() {
         Image<?> image = image(3_000, key -> true);
         Member leader = leader(image);
