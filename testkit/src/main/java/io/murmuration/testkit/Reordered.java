@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,11 @@ public final class Reordered {
     private static final Set<Class<?>> IMMUTABLE_SETS =
             Set.of(Set.of(1).getClass(), Set.of(1, 2, 3).getClass());
 
-    private Reordered() {}
+    private final Consumer<RecordComponent> pinned;
+
+    private Reordered(Consumer<RecordComponent> pinned) {
+        this.pinned = pinned;
+    }
 
     /**
      * Reverses the iteration order of a value's hash collections.
@@ -45,6 +50,15 @@ public final class Reordered {
      * @return an equal value; the same object if it contains nothing to reorder
      */
     public static Object of(Object value) {
+        return of(value, component -> {});
+    }
+
+    /** Also names each component whose order the record's constructor sets back to that of this JVM. */
+    static Object of(Object value, Consumer<RecordComponent> pinned) {
+        return new Reordered(pinned).reordered(value);
+    }
+
+    private Object reordered(Object value) {
         if (value instanceof EntityState<?> entities) {
             return entities(entities);
         }
@@ -66,11 +80,11 @@ public final class Reordered {
         return value instanceof List<?> list && isJustAList(list.getClass()) ? list(list) : value;
     }
 
-    private static Object entities(EntityState<?> state) {
+    private Object entities(EntityState<?> state) {
         EntityState<?> result = state;
         for (Cells.Cell each : KitEntities.valuesOf(state)) {
             Object value = each.value();
-            Object other = of(value);
+            Object other = reordered(value);
             if (other != value) {
                 result = result.with(((Cells) result.table()).with(each, other, 1));
             }
@@ -85,13 +99,13 @@ public final class Reordered {
     }
 
     /** A {@link LinkedHashMap} is a {@link HashMap}, so it fits wherever one is declared. */
-    private static Map<Object, Object> backwards(Map<?, ?> map) {
+    private Map<Object, Object> backwards(Map<?, ?> map) {
         List<Map.Entry<?, ?>> entries = new ArrayList<>(map.entrySet());
         Collections.reverse(entries);
         Map<Object, Object> result = new LinkedHashMap<>();
         for (Map.Entry<?, ?> entry : entries) {
             Object value = entry.getValue();
-            result.put(entry.getKey(), value == null ? null : of(value));
+            result.put(entry.getKey(), value == null ? null : reordered(value));
         }
         return result;
     }
@@ -102,18 +116,18 @@ public final class Reordered {
         return new LinkedHashSet<>(elements);
     }
 
-    private static Object list(List<?> list) {
+    private Object list(List<?> list) {
         List<Object> elements = new ArrayList<>();
         boolean changed = false;
         for (Object element : list) {
-            Object other = element == null ? null : of(element);
+            Object other = element == null ? null : reordered(element);
             changed |= other != element;
             elements.add(other);
         }
         return changed ? elements : list;
     }
 
-    private static Object record(Object value) {
+    private Object record(Object value) {
         RecordComponent[] components = value.getClass().getRecordComponents();
         try {
             @Nullable Object[] parts = new @Nullable Object[components.length];
@@ -121,7 +135,7 @@ public final class Reordered {
             for (int at = 0; at < parts.length; at++) {
                 components[at].getAccessor().setAccessible(true);
                 Object part = components[at].getAccessor().invoke(value);
-                parts[at] = part == null ? null : of(part);
+                parts[at] = part == null ? null : reordered(part);
                 changed |= parts[at] != part;
             }
             if (!changed) {
@@ -132,7 +146,15 @@ public final class Reordered {
                             .map(RecordComponent::getType)
                             .toArray(Class<?>[]::new));
             canonical.setAccessible(true);
-            return canonical.newInstance(parts);
+            Object copy = canonical.newInstance(parts);
+            for (RecordComponent component : components) {
+                Object part = component.getAccessor().invoke(copy);
+                if (part != null
+                        && (IMMUTABLE_MAPS.contains(part.getClass()) || IMMUTABLE_SETS.contains(part.getClass()))) {
+                    pinned.accept(component);
+                }
+            }
+            return copy;
         } catch (ReflectiveOperationException | RuntimeException closed) {
             // A module that is closed to reflection, or a constructor that requires another collection type.
             return value;

@@ -68,10 +68,15 @@ final class StateMachineTestKitHistory<S> {
                 "Take time from Meta.time(), expiry from Meta.elapsed() and randomness from Meta.newRandom(); do not"
                         + " read a clock, file or static variable.");
         compare(
-                folded(Reordered::of),
+                folded(this::reordered),
                 "The second time every HashMap, HashSet, Map.of and Set.of iterated in another order, as it may on"
                         + " another node: use a sorted or a linked collection.");
         return end;
+    }
+
+    /** Only the leader folds a command of entities, so its JVM's order is that of the whole group. */
+    private Object reordered(Object value) {
+        return machine.options().entities() ? Reordered.of(value) : Reordered.of(value, PinnedOrders::warnOnce);
     }
 
     /** Runs all checks and returns the answer to a query on the final state. */
