@@ -167,7 +167,8 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, PurgeSt
     record None() implements Stored {}
 
     /**
-     * No snapshot can be read, because all are corrupt or the store has failed.
+     * No snapshot can be read, because all are corrupt, the newest intact one cannot be decoded, or the store has
+     * failed.
      *
      * @param why the reason, as a sentence
      */

@@ -7,6 +7,8 @@ package io.murmuration.actor.format;
 public final class MalformedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private boolean unsupported;
+
     /**
      * Creates the exception.
      *
@@ -14,5 +16,17 @@ public final class MalformedException extends RuntimeException {
      */
     public MalformedException(String message) {
         super(message);
+    }
+
+    /** Creates the exception for intact bytes in a format that only another release reads. */
+    static MalformedException unsupported(String message) {
+        MalformedException failure = new MalformedException(message);
+        failure.unsupported = true;
+        return failure;
+    }
+
+    /** {@return whether the cause is this release, and not corruption} */
+    public boolean isUnsupported() {
+        return unsupported;
     }
 }

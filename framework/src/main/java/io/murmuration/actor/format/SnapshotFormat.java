@@ -139,11 +139,13 @@ public final class SnapshotFormat {
     private static int version(BinaryInput in) {
         int version = in.readVersion();
         if (version == TableEnvelope.VERSION) {
-            throw new MalformedException("The snapshot holds entities, but this machine has another kind of state."
-                    + " A group cannot change from one to the other. If it has a feed instead, keep .publishing(...).");
+            throw MalformedException.unsupported(
+                    "The snapshot holds entities, but this machine has another kind of state."
+                            + " A group cannot change from one to the other."
+                            + " If it has a feed instead, keep .publishing(...).");
         }
         if (version < WITHOUT_CLOCK || version > WITH_ROWS) {
-            throw new MalformedException("The snapshot has version " + version + ", which this build does not"
+            throw MalformedException.unsupported("The snapshot has version " + version + ", which this build does not"
                     + " support; its newest is version "
                     + WITH_ROWS
                     + ". Another version of Murmuration wrote it; run the same version on all nodes.");

@@ -11,14 +11,18 @@ import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds a replica's newest snapshot that can be read and decoded, and reports why it skips each newer one. */
+/**
+ * Finds a replica's newest snapshot that is not corrupt. If this release cannot decode that one, there is no result: a
+ * release need not keep the folds of the entries before a snapshot, so replaying them could rewrite the past.
+ */
 final class SnapshotFinder {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFinder.class);
 
@@ -77,34 +81,43 @@ final class SnapshotFinder {
 
     private void decode(SelectedSnapshot found) {
         long index = found.metadata().sequenceNr();
-        AtomicBoolean reported = new AtomicBoolean();
-        background.run(
-                SnapshotCoder.stoppingIfFinal(
-                        () -> {
-                            SnapshotsMessage.Stored stored = decoded(index, found.snapshot());
-                            return () -> {
-                                context.recorder()
-                                        .snapshotRecovered(
-                                                index, found.metadata().timestamp());
-                                answer.accept(stored);
-                            };
-                        },
-                        why -> {
-                            reported.set(true);
-                            group.accept(new GroupMessage.Undecodable(index, why));
-                        }),
-                why -> () -> {
-                    String skipReason =
-                            "The snapshot at index " + index + " of " + id + " cannot be used (" + why + ").";
-                    if (!reported.get()) {
-                        LOG.warn(
-                                "[{}/{} snapshots] skipping a snapshot and looking for an older one ({})",
-                                context.group(),
-                                context.self().node(),
-                                skipReason);
-                    }
-                    upTo(index - 1, skipReason);
-                });
+        AtomicReference<@Nullable String> described = new AtomicReference<>();
+        background.run(SnapshotCoder.stoppingIfFinal(() -> answerOrSkip(found), described::set), message -> () -> {
+            String why = Objects.requireNonNullElse(described.get(), message);
+            group.accept(new GroupMessage.Undecodable(index, why));
+            answer.accept(new SnapshotsMessage.Unreadable(sentence(index, why)));
+        });
+    }
+
+    private Runnable answerOrSkip(SelectedSnapshot found) {
+        long index = found.metadata().sequenceNr();
+        try {
+            SnapshotsMessage.Stored stored = decoded(index, found.snapshot());
+            return () -> {
+                context.recorder().snapshotRecovered(index, found.metadata().timestamp());
+                answer.accept(stored);
+            };
+        } catch (RuntimeException failure) {
+            if (!isCorruption(failure)) {
+                throw failure;
+            }
+            String skipReason = sentence(index, String.valueOf(failure.getMessage()));
+            LOG.warn(
+                    "[{}/{} snapshots] skipping a snapshot and looking for an older one ({})",
+                    context.group(),
+                    context.self().node(),
+                    skipReason);
+            return () -> upTo(index - 1, skipReason);
+        }
+    }
+
+    private static boolean isCorruption(RuntimeException failure) {
+        return (failure instanceof MalformedException bytes && !bytes.isUnsupported())
+                || (failure instanceof TableFailed table && table.kind() == TableFailed.Kind.CORRUPT);
+    }
+
+    private String sentence(long index, String why) {
+        return "The snapshot at index " + index + " of " + id + " cannot be used (" + why + ").";
     }
 
     private SnapshotsMessage.Stored decoded(long index, Object stored) {

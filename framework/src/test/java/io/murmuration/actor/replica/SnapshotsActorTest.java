@@ -36,6 +36,7 @@ import io.murmuration.core.model.SnapshotRpc.SnapshotHeld;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import io.murmuration.core.model.SnapshotRpc.SnapshotPull;
 import io.murmuration.core.model.SnapshotRpc.SnapshotWanted;
+import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.time.Duration;
 import java.util.List;
@@ -68,6 +69,7 @@ class SnapshotsActorTest {
     private static final ActorTestKit KIT = ActorTestKit.create("snapshots", CONFIG);
     private static final SnapshotTestKit STORE = SnapshotTestKit.create(KIT.system());
     private static final AtomicInteger GROUPS = new AtomicInteger();
+    private static final long UNDECODABLE = 77;
     private static final UUID GROUP = new UUID(9, 9);
     private static final Peer SELF = new Peer("n1", new UUID(1, 1));
     private static final Peer N2 = new Peer("n2", new UUID(2, 2));
@@ -113,6 +115,9 @@ class SnapshotsActorTest {
     }
 
     private Object decode(Snapshot snapshot) {
+        if (snapshot.last().index() == UNDECODABLE) {
+            throw new NoClassDefFoundError("Bonus");
+        }
         codingThreads.add(Thread.currentThread().getName());
         return new Image(
                 snapshot.last().index(),
@@ -316,6 +321,32 @@ class SnapshotsActorTest {
                 .isInstanceOfSatisfying(
                         SnapshotsMessage.Newest.class,
                         newest -> assertThat(newest.image()).isEqualTo(new Image(5, "five")));
+    }
+
+    @Test
+    void doesNotFallBackFromAnIntactSnapshotThatItCannotDecode() {
+        inStore(5, bytes(new Image(5, "five")));
+        inStore(UNDECODABLE, bytes(new Image(UNDECODABLE, "of another release")));
+
+        assertUndecodable(UNDECODABLE, "Bonus");
+    }
+
+    @Test
+    void doesNotFallBackFromASnapshotWithAFeedThatTheReleaseLacks() {
+        inStore(5, bytes(new Image(5, "five")));
+        inStore(9, new TableEnvelope(0, 0, "", bytes(new Image(9, "nine"))).toBlocks());
+
+        assertUndecodable(9, "publishing");
+    }
+
+    private void assertUndecodable(long index, String cause) {
+        TestProbe<SnapshotsMessage.Stored> answer = KIT.createTestProbe(SnapshotsMessage.Stored.class);
+        started().tell(new SnapshotsMessage.LoadNewest(answer.ref()));
+
+        assertThat(answer.expectMessageClass(SnapshotsMessage.Unreadable.class).why())
+                .contains(cause);
+        assertThat(parent.expectMessageClass(GroupMessage.Undecodable.class).index())
+                .isEqualTo(index);
     }
 
     @Test
