@@ -364,6 +364,10 @@ tests:
         values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_replicas_with_finding{kind="undeclared_data",node="n1",job="murmuration",instance="n1"}'
         values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="diverged",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
+      - series: 'murmuration_replicas_with_finding{kind="replay_unchecked",node="n1",job="murmuration",instance="n1"}'
+        values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_replicas_with_finding{kind="keys_full",node="n1",job="murmuration",instance="n1"}'
         values: 0 1x9 stale _x3 0 0 1x3 0x12
       - series: 'murmuration_idempotency_key_retention_seconds{group="bank",node="n1",job="murmuration",instance="n1"}'
@@ -433,6 +437,24 @@ tests:
               summary: "1 groups on n1 keep a table or kind that the release does not declare."
               description: "Run murmuration explain on this node, and declare or drop it."
       - {alertname: MurmurationUndeclaredData, eval_time: 8m, exp_alerts: []}
+      - {alertname: MurmurationReplicaDiverged, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationReplicaDiverged
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: diverged, severity: critical}
+            exp_annotations:
+              summary: "1 replicas on n1 differ from other members, and keep serving."
+              description: "Run murmuration explain on this node, and stop any rollout."
+      - {alertname: MurmurationReplicaDiverged, eval_time: 8m, exp_alerts: []}
+      - {alertname: MurmurationReplayUnchecked, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationReplayUnchecked
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: replay_unchecked, severity: warning}
+            exp_annotations:
+              summary: "1 replicas on n1 could not compare a part of their replay."
+              description: "Run murmuration explain on this node."
+      - {alertname: MurmurationReplayUnchecked, eval_time: 8m, exp_alerts: []}
       - {alertname: MurmurationKeysFull, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationKeysFull
         eval_time: 4m

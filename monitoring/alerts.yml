@@ -335,6 +335,20 @@ groups:
           summary: "{{ $value }} groups on {{ $labels.instance }} keep a table or kind that the release does not declare."
           description: "Run murmuration explain on this node, and declare or drop it."
 
+      - alert: MurmurationReplicaDiverged
+        expr: max_over_time(murmuration_replicas_with_finding{kind="diverged"}[2m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} replicas on {{ $labels.instance }} differ from other members, and keep serving."
+          description: "Run murmuration explain on this node, and stop any rollout."
+
+      - alert: MurmurationReplayUnchecked
+        expr: max_over_time(murmuration_replicas_with_finding{kind="replay_unchecked"}[2m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} replicas on {{ $labels.instance }} could not compare a part of their replay."
+          description: "Run murmuration explain on this node."
+
       - alert: MurmurationKeysFull
         expr: max_over_time(murmuration_replicas_with_finding{kind="keys_full"}[2m]) > 0
         labels: {severity: warning}

@@ -184,6 +184,18 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          */
         INCOMPATIBLE_RELEASE,
         /**
+         * This replica's state or results differ from other members', and it keeps serving.
+         *
+         * @since 0.5.0
+         */
+        DIVERGED,
+        /**
+         * A replay could not be compared in full with the original results, because types have changed.
+         *
+         * @since 0.5.0
+         */
+        REPLAY_UNCHECKED,
+        /**
          * An index does not match its rows, so it cannot be read until it is rebuilt.
          *
          * @since 0.5.0
@@ -213,16 +225,18 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          * wait for its end. The others concern the application's timers, effects, upgrades and resources, and the
          * restart may be their remedy.
          *
-         * @return false for {@link #PROJECTION_FAILING}, {@link #PROJECTION_LAGGING}, {@link #MEMORY_FULL},
-         *     {@link #CPU_STARVED}, {@link #KEYS_FULL}, {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING},
-         *     {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE}, {@link #UPGRADE_PENDING}, {@link #UPGRADE_FAILED},
-         *     {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID}, {@link #INDEX_BLOCKED}, {@link #UNDECLARED_DATA} and
-         *     {@link #TIMERS_SET_ASIDE}
+         * @return false for {@link #DIVERGED}, {@link #REPLAY_UNCHECKED}, {@link #PROJECTION_FAILING},
+         *     {@link #PROJECTION_LAGGING}, {@link #MEMORY_FULL}, {@link #CPU_STARVED}, {@link #KEYS_FULL},
+         *     {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE},
+         *     {@link #UPGRADE_PENDING}, {@link #UPGRADE_FAILED}, {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID},
+         *     {@link #INDEX_BLOCKED}, {@link #UNDECLARED_DATA} and {@link #TIMERS_SET_ASIDE}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
             return switch (this) {
-                case PROJECTION_FAILING,
+                case DIVERGED,
+                        REPLAY_UNCHECKED,
+                        PROJECTION_FAILING,
                         PROJECTION_LAGGING,
                         KEYS_FULL,
                         MEMORY_FULL,

@@ -70,7 +70,13 @@ final class DivergenceIT {
         String status =
                 await().atMost(LONG).until(() -> odd.ask("status").join(), answer -> answer.contains("role=stopped"));
         assertThat(status)
-                .contains("has diverged from the majority", "its outcomes hash to", "n1#", "n2#", "n3#", "4,096");
+                .contains(
+                        "has diverged from the majority",
+                        "its outcomes hash to",
+                        "n1#",
+                        "n2#",
+                        "n3#",
+                        "at or before index");
         assertThat(odd.printed()).contains("ERROR", "replica stops", "has diverged from the majority");
         assertThat(odd.ask("local").join()).as("it answers nothing wrong").startsWith("!");
     }

@@ -168,11 +168,13 @@ final class ManagedStateIT {
     private void verifiesTimersAndEffects(List<MurmurationNode> members) {
         Map.of("timer", new Orders.Remind("far", DAY), "effect", new Orders.Notify("bad"))
                 .forEach((name, command) -> {
-                    Orders skewed = new Orders();
-                    skewed.skew = 1;
                     Replica<Long> first = members.get(0).start(new Orders().group(name));
-                    members.get(1).start(new Orders().group(name));
-                    members.get(2).start(skewed.group(name));
+                    // All three differ, because a majority would stop the other one before it is verified.
+                    for (int member = 1; member <= 2; member++) {
+                        Orders skewed = new Orders();
+                        skewed.skew = member;
+                        members.get(member).start(skewed.group(name));
+                    }
                     await(() ->
                             assertThat(result(first.status()).machineVersion()).isEqualTo(2));
                     nodes.run("n1", "verify --group " + name).exits(0);
@@ -183,7 +185,9 @@ final class ManagedStateIT {
                                     .exits(1)
                                     .json()
                                     .path("differing"))
-                            .hasToString("[\"n3\"]");
+                            .hasToString("[\"n1\",\"n2\",\"n3\"]");
+                    assertThat(nodes.awaitFinding("n1", "group " + name + " have diverged"))
+                            .contains("DIVERGED");
                 });
     }
 

@@ -80,6 +80,9 @@ public interface GroupMessage {
     /** This release cannot decode a stored or downloaded snapshot, although it is intact. */
     record Undecodable(long index, String why) implements GroupMessage {}
 
+    /** Another replica with the same folds has found a replay mismatch, or has been reseeded after one. */
+    record MismatchesChanged() implements GroupMessage {}
+
     /** The replica must halt. */
     record MustHalt(Halt halt) implements GroupMessage {}
 

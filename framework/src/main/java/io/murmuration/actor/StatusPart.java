@@ -69,12 +69,24 @@ public sealed interface StatusPart {
             @Nullable TableView table,
             String unreadable,
             MemoryView memory,
-            @Nullable FeedView feed)
+            @Nullable FeedView feed,
+            Folds folds)
             implements StatusPart {
 
         public OfMachine(long applied, int sessions, boolean hasState, boolean paused, ManagedView managed) {
-            this(applied, sessions, hasState, paused, managed, null, "", MemoryView.NONE, null);
+            this(applied, sessions, hasState, paused, managed, null, "", MemoryView.NONE, null, Folds.FINE);
         }
+    }
+
+    /**
+     * What the checks of the folds have found.
+     *
+     * @param suspended whether nothing is applied because of another replica's replay mismatch
+     * @param diverged how this replica differs from the other members, or empty
+     * @param unchecked what the replay check has skipped since the last snapshot, or empty
+     */
+    record Folds(boolean suspended, String diverged, String unchecked) {
+        public static final Folds FINE = new Folds(false, "", "");
     }
 
     /** The part of Snapshots. */

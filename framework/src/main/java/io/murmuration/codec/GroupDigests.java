@@ -6,6 +6,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.spi.Relayed;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -64,6 +65,11 @@ public final class GroupDigests implements ValueDigests {
     }
 
     @Override
+    public @Nullable Form asNoted(long shape, List<Long> parts) {
+        return parts.isEmpty() ? withShape(shape) : forms.asNoted(shape, parts);
+    }
+
+    @Override
     public long hash(Form form, @Nullable Object value) {
         try {
             return hash(hasher, (ValueForms.Form) form, value);
@@ -74,16 +80,15 @@ public final class GroupDigests implements ValueDigests {
     }
 
     @Override
-    public OptionalLong hashState(Object state, BooleanSupplier cancelled) {
-        ValueForms.Form form = Objects.requireNonNull(forms.state);
+    public OptionalLong hashState(Form form, Object state, BooleanSupplier cancelled) {
         try {
-            return OptionalLong.of(hash(ValueHasher.reusable(forms.parts, cancelled), form, state));
+            return OptionalLong.of(hash(ValueHasher.reusable(forms.parts, cancelled), (ValueForms.Form) form, state));
         } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError cancelledOrUnreadable) {
             return OptionalLong.empty();
         }
     }
 
     private static long hash(ValueHasher hasher, ValueForms.Form form, @Nullable Object value) {
-        return hasher.quickly(value, form.declared(), form.classes());
+        return hasher.quickly(value, form.declared(), form.classes(), form.omitted());
     }
 }

@@ -27,8 +27,19 @@ final class ValueForms {
     /** Part of every shape. Raise it if the hash of any value changes, or replicas would stop at their next start. */
     private static final int VERSION = 1;
 
-    /** A declared type, with the classes that its shape describes. No others may be hashed. */
-    record Form(long shape, String label, JavaType declared, Set<Class<?>> classes) implements ValueDigests.Form {}
+    /**
+     * A declared type, with the classes that its shape describes. No others may be hashed, and none of the
+     * {@code omitted} fields.
+     */
+    record Form(
+            long shape,
+            String label,
+            JavaType declared,
+            Set<Class<?>> classes,
+            List<Long> parts,
+            Map<Class<?>, Set<String>> omitted,
+            boolean isConclusive)
+            implements ValueDigests.Form {}
 
     final Map<Class<?>, Form> replies = new HashMap<>();
     final Map<Class<?>, Form> actions = new HashMap<>();
@@ -42,6 +53,8 @@ final class ValueForms {
     final Map<Long, Form> byShape = new HashMap<>();
     final @Nullable Form state;
     final HashedParts parts;
+    private final Map<Long, Form> byPurpose = new HashMap<>();
+    private final FormParts formParts;
     private final CborSerializer cbor;
     private final GroupTypes types;
 
@@ -49,6 +62,7 @@ final class ValueForms {
         this.cbor = cbor;
         this.types = types;
         this.parts = parts;
+        this.formParts = new FormParts(cbor, parts);
         types.replyOf()
                 .forEach((command, reply) -> replies.put(
                         command,
@@ -69,6 +83,23 @@ final class ValueForms {
     @Nullable
     Form of(Carrier<?> carrier, boolean isRelayed) {
         return carriers.get(List.of(isRelayed, types.carriers.of(carrier)));
+    }
+
+    /** See {@link ValueDigests#asNoted}. A part that this build lacks may explain another hash. */
+    @Nullable
+    Form asNoted(long shape, List<Long> noted) {
+        Form own = byPurpose.get(noted.get(0));
+        if (own == null || (own.shape() == shape && own.parts().equals(noted))) {
+            return own;
+        }
+        return new Form(
+                shape,
+                own.label(),
+                own.declared(),
+                own.classes(),
+                noted,
+                formParts.addedSince(Set.copyOf(noted), own.classes()),
+                Set.copyOf(own.parts()).containsAll(noted));
     }
 
     private void addAction(JavaType type) {
@@ -112,7 +143,16 @@ final class ValueForms {
             }
         }
         lines.forEach(shape::text);
-        Form form = new Form(ByteBuffer.wrap(shape.finish()).getLong(), label, declared, classes);
+        String purpose = role + " " + cbor.aliases().storedIn(declared.toCanonical());
+        Form form = new Form(
+                ByteBuffer.wrap(shape.finish()).getLong(),
+                label,
+                declared,
+                classes,
+                formParts.of(VERSION + " " + purpose, roots, classes),
+                Map.of(),
+                true);
+        byPurpose.put(form.parts().get(0), form);
         byShape.put(form.shape(), form);
         return form;
     }

@@ -61,7 +61,8 @@ public final class MachineDriver implements Port {
     private final Runnable wake;
     private final @Nullable ResultTracker results;
     private final @Nullable StateHashSchedule stateHashes;
-    private boolean loggedChangedTypes;
+    private final HashExchange exchange;
+    private boolean loggedSkipped;
     private boolean checkedRows;
     private long obsoleteUntil;
     /** The only fields that background jobs read. */
@@ -100,8 +101,10 @@ public final class MachineDriver implements Port {
         this.timer = new WakeTimer(host);
         this.wake = () -> host.toMachine(new MachineMessage.Wake());
         this.results = core.appliedState().results();
-        this.stateHashes =
-                results == null ? null : new StateHashSchedule(core, results, host, budget, background, () -> stopped);
+        this.exchange = new HashExchange(replica, core, host, results == null ? 0 : results.sharedShape());
+        this.stateHashes = results == null
+                ? null
+                : new StateHashSchedule(core, results, exchange, host, budget, background, () -> stopped);
         this.memory = new MachineMemory(core, budget, host, wake);
         this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects, memory);
         this.scan = new EntityScanDriver(replica, core, host, scans, background, this::checkPendingValues);
@@ -181,8 +184,10 @@ public final class MachineDriver implements Port {
         if (stateHashes != null) {
             if (message instanceof MachineMessage.Wake) {
                 stateHashes.wake();
+                perform(exchange.wake());
             }
             timer.ensure(stateHashes.wakeAt());
+            timer.ensure(exchange.wakeAt());
         }
     }
 
@@ -209,7 +214,9 @@ public final class MachineDriver implements Port {
                         : TableView.of(table, cache, scan.sentence(), indicesBeingBuilt(), schemaFindings()),
                 unreadable,
                 memory.view(),
-                feedView());
+                feedView(),
+                new StatusPart.Folds(
+                        core.isSuspended(), exchange.sentence(), results == null ? "" : results.skipped()));
     }
 
     private @Nullable FeedView feedView() {
@@ -288,6 +295,7 @@ public final class MachineDriver implements Port {
             leading.stop();
             releaseScans();
             List<Effect> effects = core.restore(m.image());
+            exchange.restored();
             checkStoredValues();
             Backing disk = backing();
             if (disk != null) {
@@ -345,6 +353,7 @@ public final class MachineDriver implements Port {
             return List.of();
         }
         host.accepted(wire);
+        exchange.reported(wire.from(), hash);
         return core.reported(wire.from(), hash);
     }
 
@@ -369,12 +378,13 @@ public final class MachineDriver implements Port {
             obsoleteUntil = schema.obsoleteUntil();
             host.toLog(new LogMessage.Obsolete(obsoleteUntil));
         }
-        if (results != null && results.typesChanged() && !loggedChangedTypes) {
-            loggedChangedTypes = true;
-            host.log()
-                    .info(
-                            "[{} machine] the replay check skips some values (this release has changed their types)",
-                            replica.label());
+        exchange.applied();
+        if (stateHashes != null) {
+            stateHashes.applied();
+        }
+        if (results != null && results.typesChanged() && !core.isReplaying() && !loggedSkipped) {
+            loggedSkipped = true;
+            warn(results.whatWasSkipped());
         }
     }
 

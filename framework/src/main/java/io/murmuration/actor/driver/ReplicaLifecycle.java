@@ -60,6 +60,9 @@ public final class ReplicaLifecycle {
 
         MachineOptions options();
 
+        /** Shared by the replicas on this node that run the same state machine. */
+        ReplayMismatches mismatches();
+
         /** Starts a run with its store, which answers with {@link StoreMessage.Loaded} or a failure. */
         Actors recover();
 
@@ -133,6 +136,8 @@ public final class ReplicaLifecycle {
         /** Why this release could not decode the replica's newest snapshot, or empty. */
         String undecodable = "";
 
+        long undecodableAt;
+
         /** Finds the members that serve while a placed replica stays down. */
         @Nullable
         LookupDriver lookup;
@@ -151,6 +156,12 @@ public final class ReplicaLifecycle {
     private boolean shuttingDown;
     private boolean deleted;
     private boolean reseeds;
+
+    /** Whether an operator has reseeded this replica despite a replay mismatch, which then no longer suspends it. */
+    private boolean exempt;
+
+    /** The group whose replay mismatch keeps this replica from leading and applying, or null. */
+    private @Nullable String suspendedBy;
 
     /** Read by callers' threads. */
     private volatile int featureLevel = FeatureLevel.BASE;
@@ -183,7 +194,9 @@ public final class ReplicaLifecycle {
     /** Begins a run. The host calls it once, before any message. */
     public void start() {
         phase = Phase.RECOVERING;
-        current = new Run(host.recover());
+        Actors started = host.recover();
+        current = new Run(started);
+        host.mismatches().join(group(), () -> started.toGroup(new GroupMessage.MismatchesChanged()));
         actors().toGateway(new GatewayMessage.ReplicaDown(
                 ReplicaRole.RECOVERING, "The journal of this replica is being read."));
     }
@@ -200,6 +213,7 @@ public final class ReplicaLifecycle {
             fail(failed.why(), failed.cause());
         } else if (phase == Phase.ACTIVE) {
             checkingSchema(() -> whileActive(message, Objects.requireNonNull(run().driver)));
+            restartIfSuspensionChanged();
         } else if (phase == Phase.LEAVING) {
             whileLeaving(message);
         } else if (phase == Phase.DOWN) {
@@ -246,7 +260,13 @@ public final class ReplicaLifecycle {
 
     /** The journal and the newest snapshot are known, so the driver can start the replica or halt it. */
     public void startFrom(StartingPoint point) {
-        if (point.state() == StartingPoint.State.LOST && !run().undecodable.isEmpty()) {
+        String previous = suspendedBy;
+        suspendedBy = suspender();
+        if (previous != null && suspendedBy == null) {
+            // Withdraws the report, because every state machine has reached index 0.
+            reportIncompatible(0, true, "Its replica is about to resume.");
+        }
+        if (hasUndecodable()) {
             // Any state that another member supplies will do.
             reportIncompatible(1, false, run().undecodable + UNDECODABLE_REMEDY);
         }
@@ -270,6 +290,33 @@ public final class ReplicaLifecycle {
         pendingHalt = null;
     }
 
+    /** Election, log and state machine have started. */
+    public void actorsStarted() {
+        String other = suspendedBy;
+        if (other != null) {
+            String why = "The replay of group " + other + " has changed on this node, and group " + group()
+                    + " has the same folds. So this replica votes and stores entries, but neither leads nor applies"
+                    + " them. Follow the remedy that " + other + " reports.";
+            actors().toElection(new ElectionMessage.Retire());
+            actors().logOnce(why, true);
+            reportIncompatible(Long.MAX_VALUE, false, why);
+        }
+    }
+
+    private @Nullable String suspender() {
+        return exempt ? null : host.mismatches().otherThan(group());
+    }
+
+    /** A run is suspended from its start to its end. */
+    private void restartIfSuspensionChanged() {
+        if (phase == Phase.ACTIVE && actors().running() && isSuspended() != (suspender() != null)) {
+            run().restartsAtOnce = true;
+            stop(
+                    StopReason.RESTART,
+                    isSuspended() ? "This replica resumes applying." : "This replica suspends applying.");
+        }
+    }
+
     // ---- running
 
     private void whileActive(GroupMessage message, GroupDriver driver) {
@@ -285,6 +332,7 @@ public final class ReplicaLifecycle {
             driver.receive(message);
         } else if (message instanceof SnapshotsMessage.Replaced) {
             reseeds = false;
+            host.mismatches().remove(group());
         } else if (message instanceof GroupMessage.MustHalt update && actors().running()) {
             pendingHalt = update.halt();
             stop(StopReason.RESTART, "This replica halts and keeps its data.");
@@ -314,6 +362,7 @@ public final class ReplicaLifecycle {
 
     /** Restarts with another member's state. A replica that is halted, deleted or corrupt does not. */
     private void reseed() {
+        exempt |= !host.mismatches().isEmpty();
         GroupDriver driver = run().driver;
         boolean halted = pendingHalt != null
                 || (driver != null && driver.journal().metadata().halt() != null);
@@ -339,7 +388,8 @@ public final class ReplicaLifecycle {
             reportIncompatible(snapshot.index(), false, why + UNDECODABLE_REMEDY);
         } else if (run().undecodable.isEmpty()) {
             run().undecodable = why;
-            actors().logOnce(why + " It is skipped.", true);
+            run().undecodableAt = snapshot.index();
+            actors().logOnce(why + UNDECODABLE_REMEDY, true);
         }
     }
 
@@ -356,12 +406,11 @@ public final class ReplicaLifecycle {
             actors().log().error("[{}] {} ({})", label(), event, reason, cause.getCause());
         }
         host.replicaFailed();
-        // The entries may have been replayed only because their snapshot was skipped.
-        String why = (run().undecodable + " " + reason).strip();
         if (cause instanceof FoldFailed fold) {
-            reportIncompatible(fold.index(), true, why);
+            reportIncompatible(fold.index(), true, reason);
         } else if (cause instanceof Diverged diverged && diverged.inReplay()) {
-            reportIncompatible(diverged.index(), true, why);
+            reportIncompatible(diverged.index(), true, reason);
+            host.mismatches().add(group());
         }
     }
 
@@ -529,6 +578,7 @@ public final class ReplicaLifecycle {
 
     private void end() {
         phase = Phase.ENDED;
+        host.mismatches().leave(group());
         actors().toGateway(new GatewayMessage.Close(closeReason(), true));
         host.ended();
     }
@@ -591,8 +641,13 @@ public final class ReplicaLifecycle {
         return phase == Phase.ACTIVE || phase == Phase.LEAVING ? run().driver : null;
     }
 
-    /** Whether this run has skipped, and logged, a snapshot that this release cannot decode. */
-    public boolean skippedUndecodable() {
+    /** Whether the state machine of this run must apply no new entry; see {@link ReplayMismatches}. */
+    public boolean isSuspended() {
+        return suspendedBy != null;
+    }
+
+    /** Whether this release cannot decode the newest intact snapshot, so that the run starts without a state. */
+    public boolean hasUndecodable() {
         return !run().undecodable.isEmpty();
     }
 
@@ -623,10 +678,13 @@ public final class ReplicaLifecycle {
 
     /**
      * The lowest index of a state that may replace this replica's. The results that a discarded state has produced must
-     * not be compared with a replay from another one.
+     * not be compared with a replay from another one, and the entries before an undecodable snapshot must not be folded
+     * again.
      */
     public long seedIndex(Recovered journal) {
-        return reseeds ? Math.max(unfoldable, journal.metadata().results().last()) : unfoldable;
+        return reseeds
+                ? Math.max(unfoldable, journal.metadata().results().last())
+                : Math.max(unfoldable, run().undecodableAt);
     }
 
     /** The feature level in the log. Thread-safe. */

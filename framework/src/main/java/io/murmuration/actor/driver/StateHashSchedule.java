@@ -11,9 +11,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a plain state is hashed for the journal, so that a replay can find a change that no reply shows. That
- * takes time in proportion to the state, so all groups of a node together spend about half a percent of one core on it.
- * Not thread-safe.
+ * Decides when a plain state is hashed for the journal and the other members, so that they can find a change that no
+ * reply shows. That takes time in proportion to the state, so all groups of a node together spend about half a percent
+ * of one core on each of the two. Not thread-safe.
  */
 final class StateHashSchedule {
     /** Below the default election timeout, so that the hash shares the write of an idle log's commit index. */
@@ -30,14 +30,17 @@ final class StateHashSchedule {
 
     private final Machine<?> core;
     private final ResultTracker results;
+    private final HashExchange exchange;
     private final ReplicaHost host;
     private final EvictionShares node;
     private final Executor background;
     private final BooleanSupplier stopped;
 
     private long attemptedIndex;
+    private long attemptedFold;
     private long notedIndex;
     private long dueAt = Deadline.NEVER;
+    private long pauseNanos;
     private long pausedUntil;
     private long startedAt;
     private long previousNanos;
@@ -47,12 +50,14 @@ final class StateHashSchedule {
     StateHashSchedule(
             Machine<?> core,
             ResultTracker results,
+            HashExchange exchange,
             ReplicaHost host,
             EvictionShares node,
             Executor background,
             BooleanSupplier stopped) {
         this.core = core;
         this.results = results;
+        this.exchange = exchange;
         this.host = host;
         this.node = node;
         this.background = background;
@@ -70,14 +75,28 @@ final class StateHashSchedule {
     }
 
     void wake() {
-        if (!Deadline.due(dueAt, host.nanos())) {
-            return;
+        if (Deadline.due(dueAt, host.nanos())) {
+            hash();
         }
+    }
+
+    /** Called after each slice. The other members hash the same state, unless they need a longer pause. */
+    void applied() {
+        if (core.points().periodMillis() > pauseNanos / 1_000_000
+                && !running
+                && results.hasStateAfter(attemptedIndex)) {
+            exchange.compareState();
+            hash();
+        }
+    }
+
+    private void hash() {
         dueAt = Deadline.NEVER;
         startedAt = host.nanos();
         long index = core.applied().index();
         Object state = core.state();
         attemptedIndex = index;
+        attemptedFold = core.points().foldIndex();
         StateNoted hash = large ? null : results.hashState(index, state, after(startedAt + BLOCKING_NANOS_MAX));
         if (hash != null) {
             ended(hash);
@@ -100,10 +119,14 @@ final class StateHashSchedule {
         // The shorter of two, so that neither class loading nor one GC pause delays the next hash for long.
         long nanos = Math.min(now - startedAt, previousNanos);
         previousNanos = now - startedAt;
-        pausedUntil = now + nanos * PAUSE_FACTOR * node.replicas();
+        pauseNanos = nanos * PAUSE_FACTOR * node.replicas();
+        pausedUntil = now + pauseNanos;
         large = running && hash != null && nanos > BLOCKING_NANOS_MAX;
         running = false;
         note(hash);
+        if (hash != null) {
+            exchange.hashed(attemptedFold, hash.hash());
+        }
     }
 
     /** The replica is about to stop, so the folds can wait for longer. */
@@ -116,7 +139,7 @@ final class StateHashSchedule {
     private void note(@Nullable StateNoted hash) {
         if (hash != null && hash.index() > notedIndex) {
             notedIndex = hash.index();
-            host.toLog(new LogMessage.NoteState(hash));
+            host.toLog(new LogMessage.NoteState(results.described(hash)));
         }
     }
 

@@ -10,29 +10,47 @@ import java.util.stream.Collectors;
 
 /** The binary formats of the records that {@code FeatureLevel.CHECKED_REPLAY} adds. */
 final class ResultsFormat {
+    private static final int WITH_PARTS = 2;
+
     private ResultsFormat() {}
 
     static List<Format<? extends StoreRecord>> records() {
         return List.of(
-                Format.first("rn", ResultsNoted.class, ResultsFormat::write, ResultsFormat::results),
+                Format.first("rn", ResultsNoted.class, ResultsFormat::write, ResultsFormat::results)
+                        .withNextVersionIf(range -> !range.parts().isEmpty()),
                 Format.first(
-                        "sn",
-                        StateNoted.class,
-                        (out, state) -> {
-                            out.number(state.index());
-                            out.fixed(state.shape());
-                            out.fixed(state.hash());
-                        },
-                        in -> new StateNoted(in.number(), in.fixed(), in.fixed())));
+                                "sn",
+                                StateNoted.class,
+                                (out, state) -> {
+                                    out.number(state.index());
+                                    out.fixed(state.shape());
+                                    out.fixed(state.hash());
+                                    if (!state.parts().isEmpty()) {
+                                        out.list(state.parts(), BinaryOutput::fixed);
+                                    }
+                                },
+                                in -> new StateNoted(
+                                        in.number(),
+                                        in.fixed(),
+                                        in.fixed(),
+                                        in.version() < WITH_PARTS ? List.of() : in.list(BinaryInput::fixed)))
+                        .withNextVersionIf(state -> !state.parts().isEmpty()));
     }
 
     private static void write(BinaryOutput out, ResultsNoted range) {
         out.number(range.first());
         out.number(range.last());
         out.fixed(range.decisions());
-        out.list(List.copyOf(new TreeMap<>(range.values()).entrySet()), (to, value) -> {
+        writeByShape(out, range.values(), BinaryOutput::fixed);
+        if (!range.parts().isEmpty()) {
+            writeByShape(out, range.parts(), (to, parts) -> to.list(parts, BinaryOutput::fixed));
+        }
+    }
+
+    private static <V> void writeByShape(BinaryOutput out, Map<Long, V> values, Format.Writer<V> writer) {
+        out.list(List.copyOf(new TreeMap<>(values).entrySet()), (to, value) -> {
             to.fixed(value.getKey());
-            to.fixed(value.getValue());
+            writer.write(to, value.getValue());
         });
     }
 
@@ -41,7 +59,12 @@ final class ResultsFormat {
                 in.number(),
                 in.number(),
                 in.fixed(),
-                in.list(each -> Map.entry(each.fixed(), each.fixed())).stream()
-                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+                byShape(in, BinaryInput::fixed),
+                in.version() < WITH_PARTS ? Map.of() : byShape(in, each -> each.list(BinaryInput::fixed)));
+    }
+
+    private static <V> Map<Long, V> byShape(BinaryInput in, Format.Reader<V> reader) {
+        return in.list(each -> Map.entry(each.fixed(), reader.read(each))).stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 }

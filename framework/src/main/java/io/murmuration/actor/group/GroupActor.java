@@ -7,6 +7,7 @@ import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.driver.GroupDriver;
+import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.actor.driver.ReplicaLifecycle;
 import io.murmuration.actor.driver.StartMode;
 import io.murmuration.actor.gateway.ActorPort;
@@ -45,6 +46,7 @@ public final class GroupActor implements ReplicaLifecycle.Host {
     private final DeletionProgress deletion;
     private final ReplicaLifecycle.Settings settings;
     private final ReplicaLifecycle lifecycle;
+    private final ReplayMismatches mismatches;
     private @Nullable ReplicaActors actors;
     private @Nullable ActorRef<Void> eraser;
     private boolean ended;
@@ -63,6 +65,8 @@ public final class GroupActor implements ReplicaLifecycle.Host {
                         given.electionTimeout().toNanos(),
                         given.featureLevelMax() >= FeatureLevel.LINEAGE,
                         given.keptHistories()));
+        this.mismatches = NodeReplayMismatches.of(
+                context.actor().getSystem(), context.group().machine());
         this.lifecycle = new ReplicaLifecycle(mode, this);
     }
 
@@ -182,6 +186,11 @@ public final class GroupActor implements ReplicaLifecycle.Host {
     @Override
     public MachineOptions options() {
         return context.group().machine().options();
+    }
+
+    @Override
+    public ReplayMismatches mismatches() {
+        return mismatches;
     }
 
     @Override

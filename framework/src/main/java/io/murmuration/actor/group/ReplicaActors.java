@@ -153,12 +153,12 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
         }
         RecoveredState state;
         try {
-            state = RecoveredState.of(driver.journal(), stored, lifecycle.reseeds());
+            state = RecoveredState.of(driver.journal(), stored, lifecycle.reseeds() || lifecycle.hasUndecodable());
         } catch (InvariantViolation mismatch) {
             lifecycle.fail(String.valueOf(mismatch.getMessage()), mismatch);
             return;
         }
-        logOnce(state.notice(lifecycle.skippedUndecodable() ? new SnapshotsMessage.None() : stored), true);
+        logOnce(state.notice(lifecycle.hasUndecodable() ? new SnapshotsMessage.None() : stored), true);
         unreadableTable = tables != null && stored instanceof SnapshotsMessage.Unreadable lost ? lost.why() : "";
         recovered = state;
         lifecycle.startFrom(state.point());
@@ -182,6 +182,9 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 journal,
                 context.settings(),
                 context.actor().getSystem().settings().config());
+        if (lifecycle.isSuspended()) {
+            core.suspend();
+        }
         MachineActivity activity = new MachineActivity(System::nanoTime);
         ActorRef<MachineMessage> machine = spawn(
                 unlogged(activity.of(MachineActor.create(lean, core, effectRunner(), unreadableTable), core)),
@@ -209,6 +212,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 context.gateway(),
                 context.actor().getSelf());
         introduce(refs, state, lean, activity);
+        lifecycle.actorsStarted();
     }
 
     /** The lifecycle logs these failures once, whereas Pekko would do so after every restart. */

@@ -108,6 +108,7 @@ public final class Explainer {
         }
         report(Kind.OTHER_GROUP, replies.notices().otherGroups());
         machine();
+        folds();
         managed();
         memory().shortages().forEach(cause -> own(Kind.MEMORY_FULL, cause));
         SnapshotsView snapshots = replies.snapshots();
@@ -170,7 +171,10 @@ public final class Explainer {
         StatusPart.OfMachine machine = replies.machine();
         LogView log = replies.log();
         View election = replies.election();
-        if (machine == null || log == null || election == null) {
+        if (machine == null
+                || log == null
+                || election == null
+                || machine.folds().suspended()) {
             return;
         }
         long applied = machine.applied();
@@ -221,6 +225,17 @@ public final class Explainer {
                             log.commit(),
                             TableExplainer.slowFolds(table),
                             table == null ? "" : restartNotice()));
+        }
+    }
+
+    private void folds() {
+        StatusPart.OfMachine machine = replies.machine();
+        StatusPart.Folds folds = machine == null ? StatusPart.Folds.FINE : machine.folds();
+        if (!folds.diverged().isEmpty()) {
+            own(Kind.DIVERGED, folds.diverged());
+        }
+        if (!folds.unchecked().isEmpty()) {
+            own(Kind.REPLAY_UNCHECKED, folds.unchecked());
         }
     }
 

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -91,10 +90,16 @@ public final class HashedParts {
                 || (!type.isRecord() && !isHolder(type) && hasOwnSerializer(type) && mayHoldHashOrder(type))) {
             return null;
         }
-        Set<String> members = new TreeSet<>();
+        return nameOf(type) + membersOf(type).keySet();
+    }
+
+    /** Maps the description of each constant or hashed field of a class to its stored name. Sorted. */
+    public Map<String, String> membersOf(Class<?> type) {
+        Map<String, String> members = new TreeMap<>();
         if (type.isEnum()) {
-            Aliases.partsOf(type).forEach(constant -> members.add(aliases.stored(type, constant)));
-            return nameOf(type) + members;
+            Aliases.partsOf(type)
+                    .forEach(constant -> members.put(aliases.stored(type, constant), aliases.stored(type, constant)));
+            return members;
         }
         List<Part> all = new ArrayList<>(fieldsOf(mapper.constructType(type)));
         if (!type.isInterface() && !isHolder(type)) {
@@ -102,9 +107,17 @@ public final class HashedParts {
         }
         all.stream()
                 .filter(part -> !part.ignoredByJackson())
-                .forEach(part -> members.add(
-                        part.name() + " " + aliases.storedIn(part.type().toCanonical())));
-        return nameOf(type) + members;
+                .forEach(part -> members.put(
+                        part.name() + " " + aliases.storedIn(part.type().toCanonical()), part.name()));
+        return members;
+    }
+
+    /** Whether a class that {@link #describe} accepts is represented by its serializer's output. */
+    public boolean isSerialized(Class<?> type) {
+        return !type.isEnum()
+                && !type.isInterface()
+                && !isHolder(type)
+                && of(UNKNOWN, type).parts() == null;
     }
 
     /** Whether a serializer that may not sort sets and maps writes a class or one of its fields. */

@@ -81,6 +81,8 @@ public final class ValueHasher {
     /** Null except in {@link #quickly}. */
     private @Nullable Set<Class<?>> included;
 
+    private Map<Class<?>, Set<String>> omitted = Map.of();
+
     private ValueHasher(HashedParts parts, BooleanSupplier cancelled, boolean asEquals) {
         this.asEquals = asEquals;
         this.parts = parts;
@@ -130,9 +132,14 @@ public final class ValueHasher {
         return new ValueHasher(parts, cancelled, false);
     }
 
-    /** Like {@link #hash}, with a {@link QuickHash}. Of the classes outside the JDK, it reads only those given. */
-    public long quickly(@Nullable Object value, JavaType declared, Set<Class<?>> classes) {
+    /**
+     * Like {@link #hash}, with a {@link QuickHash}. Of the classes outside the JDK, it reads only those given, without
+     * the fields that have the given stored names.
+     */
+    public long quickly(
+            @Nullable Object value, JavaType declared, Set<Class<?>> classes, Map<Class<?>, Set<String>> without) {
         included = classes;
+        omitted = without;
         value(value, declared, quick);
         if (!identified.isEmpty()) {
             identifiedObjects(quick);
@@ -356,13 +363,15 @@ public final class ValueHasher {
 
     /** Omits empty optionals as the encoding does, so that versions that differ in such a field hash alike. */
     private void fields(Object owner, List<HashedParts.Part> fields, HashSink out) {
+        Set<String> unread = omitted.get(owner.getClass());
         for (HashedParts.Part field : fields) {
             Object part = field.getter().apply(owner);
             // A command's null Optional is decoded as empty.
             boolean absent = ((asEquals || included != null)
                             && part == null
                             && field.type().isReferenceType())
-                    || (included != null && field.ignoredByJackson());
+                    || (included != null && field.ignoredByJackson())
+                    || (unread != null && unread.contains(field.name()));
             if (!absent && !RoundTrip.isEmptyOptional(part)) {
                 value(part, field.type(), out.octet(PRESENT).text(field.name()));
             }

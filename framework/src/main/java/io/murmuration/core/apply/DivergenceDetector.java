@@ -44,7 +44,7 @@ final class DivergenceDetector {
     private long origin;
     private long agreed;
     private boolean anyAgreed;
-    private boolean warned;
+    private String warning = "";
 
     /** The hashes reported for one index. */
     private static final class Round {
@@ -70,6 +70,17 @@ final class DivergenceDetector {
         passed(index);
         origin = index;
         anyAgreed = false;
+        warning = "";
+    }
+
+    /** The last index that has been compared or skipped. */
+    long reached() {
+        return reached;
+    }
+
+    /** Why no hash has a majority, until one has again; otherwise empty. */
+    String warning() {
+        return warning;
     }
 
     /** Skips an applied index for which this replica has no comparable hash. */
@@ -153,7 +164,7 @@ final class DivergenceDetector {
     private @Nullable Diverged agree(long index) {
         agreed = Math.max(agreed, index);
         anyAgreed = true;
-        warned = false;
+        warning = "";
         return null;
     }
 
@@ -167,11 +178,10 @@ final class DivergenceDetector {
 
     private void warn(long index, Round round, List<Effect> out) {
         Members members = round.members;
-        if (warned || members == null || members.voters().isEmpty()) {
+        if (!warning.isEmpty() || members == null || members.voters().isEmpty()) {
             return;
         }
-        warned = true;
-        out.add(new Effect.Warn(String.format(
+        warning = String.format(
                 Locale.ROOT,
                 "The members of group %s have diverged %s. No outcome hash has a majority, so the correct state is"
                         + " unknown and no replica stops (%s). %s",
@@ -179,7 +189,8 @@ final class DivergenceDetector {
                 where(index),
                 values(round),
                 "A fold is not deterministic. Compare the members' states, and check the folds for clocks, randomness"
-                        + " and the iteration order of hash collections.")));
+                        + " and the iteration order of hash collections.");
+        out.add(new Effect.Warn(warning));
     }
 
     private Diverged diverged(long index, long majority, Round round) {

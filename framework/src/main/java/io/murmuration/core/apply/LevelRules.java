@@ -81,6 +81,16 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.KEPT_WORK;
     }
 
+    /** Whether the digests for a replay list the parts of their types. */
+    boolean describesDigests() {
+        return level >= FeatureLevel.KEPT_WORK;
+    }
+
+    /** Whether the members of a plain state compare hashes at {@link ComparisonPoints}. */
+    boolean comparesPromptly() {
+        return level >= FeatureLevel.KEPT_WORK;
+    }
+
     FoldRules ofFolds() {
         return new FoldRules(foldsAt(FeatureLevel.CHECKED_REPLAY), true, foldsAt(FeatureLevel.KEPT_WORK));
     }

@@ -51,6 +51,7 @@ public final class Machine<S> {
     private final AppliedState<S> appliedState;
     private final SnapshotTrigger trigger;
     private final DivergenceDetector divergence;
+    private final ComparisonPoints points;
     private final Watches watches;
     private final StateCaptures captures;
 
@@ -64,6 +65,7 @@ public final class Machine<S> {
     private boolean copying;
     private boolean scanning;
     private boolean waitsForNode;
+    private boolean suspended;
 
     private long readsFrom;
     private long shrunkAt;
@@ -107,6 +109,7 @@ public final class Machine<S> {
         appliedState = new AppliedState<>(blueprint, base, initial);
         trigger = new SnapshotTrigger(blueprint.settings().snapshotBytes());
         divergence = new DivergenceDetector(blueprint);
+        points = new ComparisonPoints(appliedState);
         reads = new PendingReads(appliedState);
         watches = new Watches(appliedState);
         captures = new StateCaptures(appliedState, blueprint.codec());
@@ -371,7 +374,22 @@ public final class Machine<S> {
     }
 
     private boolean mustWait() {
-        return pausedAt != NOT_PAUSED || captures.pause() || scanning || waitsForCopy() || waitsForTable();
+        return pausedAt != NOT_PAUSED
+                || captures.pause()
+                || scanning
+                || isSuspended()
+                || waitsForCopy()
+                || waitsForTable();
+    }
+
+    /** Applies no entry for the first time from now on. It still checks its replay, and installs snapshots. */
+    public void suspend() {
+        suspended = true;
+    }
+
+    /** {@return whether {@link #suspend} holds the next entry back} */
+    public boolean isSuspended() {
+        return suspended && !appliedState.isUnchecked();
     }
 
     /** Bounds the changes in the heap. Only the end of a snapshot resumes folding, so one must be running. */
@@ -505,6 +523,27 @@ public final class Machine<S> {
         return effects;
     }
 
+    /** Compares the outcomes up to the last fold with the other members, unless that has been done. */
+    public List<Effect> compareLastFold() {
+        List<Effect> effects = new ArrayList<>(1);
+        Diverged diverged = points.foldIndex() > divergence.reached()
+                ? compare(points.foldIndex(), points.foldHash(), effects)
+                : null;
+        if (diverged != null) {
+            effects.add(new Effect.Stop(diverged));
+        }
+        return effects;
+    }
+
+    public ComparisonPoints points() {
+        return points;
+    }
+
+    /** {@return how the members' outcomes differ if none has a majority, or else empty} */
+    public String disagreement() {
+        return divergence.warning();
+    }
+
     /**
      * The watchers of this Machine.
      *
@@ -597,7 +636,7 @@ public final class Machine<S> {
         long addedMax = addedBytes() + SLICE_HEAP_BYTES;
         for (int count = 0; count < SLICE_ENTRIES && memory.usedBytes() < usedMax; count++) {
             Pending next = backlog.peek();
-            if (next == null || waitsForCopy() || addedBytes() > addedMax) {
+            if (next == null || isSuspended() || waitsForCopy() || addedBytes() > addedMax) {
                 return null;
             }
             if (!(next.entry().payload() instanceof Payload.NoOp) && !memory.admits(TableMemory.Use.CHANGES)) {
@@ -623,14 +662,21 @@ public final class Machine<S> {
             if (rewritten != null) {
                 return SchemaEntries.explained(rewritten, appliedState, rewritten.index());
             }
-            if (next.entry().index() % hashEvery == 0) {
-                Diverged diverged = compare(notices);
+            boolean due = points.applied(
+                    next.entry(),
+                    isReplaying()
+                            ? null
+                            : Objects.requireNonNullElse(backlog.peekLast(), next)
+                                    .entry());
+            if (due || next.entry().index() % hashEvery == 0) {
+                Diverged diverged = compare(applied().index(), appliedState.hash(), notices);
                 if (diverged != null) {
                     return diverged;
                 }
             }
             captures.applied(notices);
-            if (checkTable() || watches.mustNotify() || captures.pause()) {
+            // The driver hashes the state at the end of the slice.
+            if (checkTable() || watches.mustNotify() || captures.pause() || due) {
                 return null;
             }
         }
@@ -641,10 +687,9 @@ public final class Machine<S> {
         return HeapData.of(appliedState) + sessions().rememberedBytes();
     }
 
-    private @Nullable Diverged compare(List<Effect> notices) {
-        OutcomeHash hash = appliedState.hash();
+    private @Nullable Diverged compare(long index, @Nullable OutcomeHash hash, List<Effect> notices) {
         if (hash == null || appliedState.isUnchecked()) {
-            divergence.passed(applied().index());
+            divergence.passed(index);
             return null;
         }
         notices.add(new Effect.Report(hash, members()));
@@ -660,6 +705,7 @@ public final class Machine<S> {
         received = image.last();
         trigger.restored(image.last().index());
         divergence.restored(image.last().index());
+        points.restored();
         watches.stateArrived();
     }
 

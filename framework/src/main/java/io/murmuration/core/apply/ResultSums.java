@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ final class ResultSums {
     private static final long REJECTED = 2;
 
     private final ValueDigests digests;
+    private final UnaryOperator<ValueDigests.Form> asNoted;
     private long decisions;
 
     /** Bounded by the group's types. A range uses few of them, so a linear search is fastest. */
@@ -34,7 +36,9 @@ final class ResultSums {
     private long[] sums = new long[4];
     private int count;
 
-    ResultSums(ValueDigests digests) {
+    /** {@code asNoted} replaces a form with the one that a replay is compared in. */
+    ResultSums(ValueDigests digests, UnaryOperator<ValueDigests.Form> asNoted) {
+        this.asNoted = asNoted;
         this.digests = digests;
     }
 
@@ -82,7 +86,8 @@ final class ResultSums {
 
     private void add(ValueDigests.@Nullable Form form, long position, @Nullable Object value) {
         if (form != null) {
-            add(form.shape(), mix(position, digests.hash(form, value)));
+            ValueDigests.Form used = asNoted.apply(form);
+            add(used.shape(), mix(position, digests.hash(used, value)));
         }
     }
 

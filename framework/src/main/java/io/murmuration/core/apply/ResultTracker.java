@@ -4,13 +4,18 @@ import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.StoreRecord.ResultsNoted;
 import io.murmuration.core.model.StoreRecord.StateNoted;
+import io.murmuration.core.model.hash.QuickHash;
 import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.Applied;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +33,9 @@ public final class ResultTracker {
 
     /** The first index of the results that have not been taken. */
     private long first = NONE;
+
+    /** The shapes whose parts a replay from the last snapshot would find in the journal. */
+    private final Set<Long> described = new HashSet<>();
 
     private boolean followsSnapshot;
     private long snapshotAt;
@@ -55,7 +63,7 @@ public final class ResultTracker {
     private ResultTracker(AppliedState<?> state, ValueDigests digests, ReplayCheck check) {
         this.state = state;
         this.digests = digests;
-        this.sums = new ResultSums(digests);
+        this.sums = new ResultSums(digests, check::asNoted);
         this.check = check;
     }
 
@@ -92,7 +100,7 @@ public final class ResultTracker {
         if (!isActive()) {
             return null;
         }
-        ResultSums own = new ResultSums(digests);
+        ResultSums own = new ResultSums(digests, form -> form);
         own.folded(change.meta().index(), change.fold().command(), change.fold().result(), hasLocalIndices());
         return own;
     }
@@ -132,6 +140,7 @@ public final class ResultTracker {
 
     void restored() {
         check.startAt(state.applied().index());
+        snapshotTaken();
         sums.clear();
         first = NONE;
         foldedAt = NONE;
@@ -142,9 +151,44 @@ public final class ResultTracker {
         if (first == NONE) {
             return null;
         }
-        Range range = new Range(sums.take(first, state.applied().index()), followsSnapshot);
+        if (followsSnapshot) {
+            described.clear();
+        }
+        Range range = new Range(withParts(sums.take(first, state.applied().index())), followsSnapshot);
         first = NONE;
         return range;
+    }
+
+    private ResultsNoted withParts(ResultsNoted range) {
+        if (!state.rules().describesDigests()
+                || described.containsAll(range.values().keySet())) {
+            return range;
+        }
+        Map<Long, List<Long>> parts = new HashMap<>();
+        for (long shape : range.values().keySet()) {
+            List<Long> own = Objects.requireNonNull(digests.withShape(shape)).parts();
+            if (described.add(shape) && !own.isEmpty()) {
+                parts.put(shape, own);
+            }
+        }
+        return new ResultsNoted(range.first(), range.last(), range.decisions(), range.values(), parts);
+    }
+
+    /** Returns a result of {@link #hashState} as the journal stores it. */
+    public StateNoted described(StateNoted hash) {
+        List<Long> parts = Objects.requireNonNull(digests.ofState()).parts();
+        return state.rules().describesDigests() ? new StateNoted(hash.index(), hash.shape(), hash.hash(), parts) : hash;
+    }
+
+    /** A fingerprint that is equal on the members whose hashes of the state are comparable, or 0 if it has none. */
+    public long sharedShape() {
+        ValueDigests.Form form = digests.ofState();
+        return form == null ? 0 : form.parts().stream().reduce(QuickHash.mix(0, form.shape()), QuickHash::mix);
+    }
+
+    /** The index of the last entry that has been folded since the state was restored, or 0. */
+    long foldedAt() {
+        return foldedAt;
     }
 
     /** Whether there is a plain state whose hash may be noted, and a fold has run after an index. */
@@ -158,9 +202,9 @@ public final class ResultTracker {
 
     /** Hashes a plain state that no thread modifies; null if that is cancelled or fails. Thread-safe. */
     public @Nullable StateNoted hashState(long index, Object plain, BooleanSupplier cancelled) {
-        OptionalLong hash = digests.hashState(plain, cancelled);
-        long shape = Objects.requireNonNull(digests.ofState()).shape();
-        return hash.isEmpty() ? null : new StateNoted(index, shape, hash.getAsLong());
+        ValueDigests.Form form = Objects.requireNonNull(digests.ofState());
+        OptionalLong hash = digests.hashState(form, plain, cancelled);
+        return hash.isEmpty() ? null : new StateNoted(index, form.shape(), hash.getAsLong());
     }
 
     /**
@@ -184,5 +228,15 @@ public final class ResultTracker {
     /** Whether the check has skipped values, because their types differ in this build. */
     public boolean typesChanged() {
         return check.typesChanged();
+    }
+
+    /** Names those values, with the remedy. */
+    public String whatWasSkipped() {
+        return check.whatWasSkipped();
+    }
+
+    /** The same, or empty if there are none or a snapshot covers them. */
+    public String skipped() {
+        return typesChanged() && snapshotAt < check.last() ? whatWasSkipped() : "";
     }
 }

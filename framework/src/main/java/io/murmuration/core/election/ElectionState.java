@@ -35,7 +35,10 @@ final class ElectionState {
     boolean informed;
     /** Whether this node may campaign: it is a voter in the current or the committed configuration. */
     boolean mayStand;
-    /** Whether this node is shutting down. It no longer campaigns, and reports itself unfit to be a successor. */
+    /**
+     * Whether this replica is shutting down or suspended. It no longer campaigns, and reports itself unfit to be a
+     * successor.
+     */
     boolean retiring;
     /** Whether this node is drained, so that its priority counts as 0. */
     boolean prioritySuspended;

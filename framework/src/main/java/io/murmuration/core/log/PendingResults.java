@@ -18,6 +18,7 @@ final class PendingResults {
 
     private final List<StoreRecord> closed = new ArrayList<>();
     private final Map<Long, Long> values = new HashMap<>();
+    private final Map<Long, List<Long>> parts = new HashMap<>();
     private long first = NONE;
     private long last;
     private long decisions;
@@ -31,6 +32,7 @@ final class PendingResults {
         last = range.last();
         decisions += range.decisions();
         range.values().forEach((shape, digest) -> values.merge(shape, digest, Long::sum));
+        parts.putAll(range.parts());
     }
 
     void add(StateNoted hash) {
@@ -53,10 +55,11 @@ final class PendingResults {
 
     private void close() {
         if (first != NONE) {
-            closed.add(new ResultsNoted(first, last, decisions, values));
+            closed.add(new ResultsNoted(first, last, decisions, values, parts));
             first = NONE;
             decisions = 0;
             values.clear();
+            parts.clear();
         }
     }
 }

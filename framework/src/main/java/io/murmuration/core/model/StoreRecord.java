@@ -108,12 +108,21 @@ public sealed interface StoreRecord {
      * @param last the index of the last entry
      * @param decisions the digest of acceptances and rejections, the keys of actions and the delays of timers
      * @param values the digests of replies, actions and entities, by the fingerprint of their types
+     * @param parts what the types of a fingerprint consist of, if it is used for the first time since a start or a
+     *     snapshot; empty below {@link FeatureLevel#KEPT_WORK}
      * @since 0.4.0
      */
-    record ResultsNoted(long first, long last, long decisions, Map<Long, Long> values) implements StoreRecord {
-        /** Copies the map. */
+    record ResultsNoted(long first, long last, long decisions, Map<Long, Long> values, Map<Long, List<Long>> parts)
+            implements StoreRecord {
+        /** Copies the maps. */
         public ResultsNoted {
             values = Map.copyOf(values);
+            parts = Map.copyOf(parts);
+        }
+
+        /** Creates a range that describes no types. */
+        public ResultsNoted(long first, long last, long decisions, Map<Long, Long> values) {
+            this(first, last, decisions, values, Map.of());
         }
     }
 
@@ -123,9 +132,15 @@ public sealed interface StoreRecord {
      * @param index the entry's index
      * @param shape the fingerprint of the state's types
      * @param hash the hash
+     * @param parts what those types consist of; empty below {@link FeatureLevel#KEPT_WORK}
      * @since 0.4.0
      */
-    record StateNoted(long index, long shape, long hash) implements StoreRecord {}
+    record StateNoted(long index, long shape, long hash, List<Long> parts) implements StoreRecord {
+        /** Creates a hash that does not describe its types. */
+        public StateNoted(long index, long shape, long hash) {
+            this(index, shape, hash, List.of());
+        }
+    }
 
     /**
      * The known leaderships. Repeated before each base, so that an old copy never blocks the deletion of records.

@@ -47,6 +47,7 @@ class ReplicaLifecycleTest {
                 new ReplicaLifecycle.Settings(
                         "n1", List.of("n1"), false, false, new GroupDriver.Settings("g", 1_000_000, true, List.of()));
             case "recover" -> recording(ReplicaLifecycle.Actors.class);
+            case "mismatches" -> new ReplayMismatches();
             case "nanos" -> 0L;
             case "nodes" -> List.of();
             case "log" -> NOPLogger.NOP_LOGGER;

@@ -399,6 +399,10 @@ public final class WireSamples {
         records.put("SnapshotInstalled after an activation", new StoreRecord.SnapshotInstalled(activated, null));
         records.put("ResultsNoted", new StoreRecord.ResultsNoted(7, LARGE, -3, Map.of(-5L, 11L, LARGE, -1L)));
         records.put("StateNoted", new StoreRecord.StateNoted(LARGE, -5, Long.MIN_VALUE));
+        records.put(
+                "ResultsNoted with parts",
+                new StoreRecord.ResultsNoted(7, 8, -3, Map.of(-5L, 11L), Map.of(-5L, List.of(LARGE, -1L))));
+        records.put("StateNoted with parts", new StoreRecord.StateNoted(7, -5, 11, List.of(LARGE, -1L)));
         records.put("CommitNoted", new StoreRecord.CommitNoted(LARGE));
         records.put("LineageNoted", new StoreRecord.LineageNoted(LINEAGE));
         records.put("HaltSet after a fork", new StoreRecord.HaltSet(FORK));

@@ -40,7 +40,8 @@ class TableExplainerTest {
                 table,
                 "",
                 MemoryView.NONE,
-                null)));
+                null,
+                StatusPart.Folds.FINE)));
     }
 
     private String message(TableView table, Kind kind) {

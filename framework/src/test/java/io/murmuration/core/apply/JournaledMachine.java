@@ -65,14 +65,18 @@ final class JournaledMachine {
         }
 
         @Override
-        public OptionalLong hashState(Object state, BooleanSupplier cancelled) {
+        public OptionalLong hashState(Form form, Object state, BooleanSupplier cancelled) {
             return OptionalLong.of(state.hashCode());
         }
     }
 
     /** Entry 2, entries 3 and 4, and entry 5 are ranges. */
     static JournaledMachine history(Codecs codecs, StateMachine<?> release) {
-        return new JournaledMachine(codecs, release, FeatureLevel.CHECKED_REPLAY)
+        return history(codecs, release, FeatureLevel.CHECKED_REPLAY);
+    }
+
+    static JournaledMachine history(Codecs codecs, StateMachine<?> release, int featureLevel) {
+        return new JournaledMachine(codecs, release, featureLevel)
                 .ask(new Pay(10))
                 .ask(new Pay(15), new Pay(30))
                 .ask(new Pay(5));
@@ -124,7 +128,7 @@ final class JournaledMachine {
     }
 
     JournaledMachine noteState() {
-        states.add(tracker.hashState(machine.applied().index(), machine.state(), () -> false));
+        states.add(tracker.described(tracker.hashState(machine.applied().index(), machine.state(), () -> false)));
         return this;
     }
 

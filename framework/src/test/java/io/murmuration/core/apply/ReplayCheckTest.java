@@ -26,10 +26,13 @@ import io.murmuration.core.apply.Payments.Pay;
 import io.murmuration.core.apply.Payments.Queued;
 import io.murmuration.core.apply.Payments.Receipt;
 import io.murmuration.core.apply.Payments.Refusal;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.hash.Digest;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Fold;
 import io.murmuration.machine.StateMachine;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -165,6 +168,129 @@ class ReplayCheckTest {
         assertThat(node.tracker.typesChanged()).isTrue();
         node.restart(codecs(added), entities(noted, (state, pay, meta) -> Applied.of(noted, new Paid(1, Set.of()))));
         assertThat(node.alarm()).contains("the replies to Pay");
+    }
+
+    private static JournaledMachine described(StateMachine<?> release) {
+        return JournaledMachine.history(codecs(system), release, FeatureLevel.KEPT_WORK)
+                .noteState();
+    }
+
+    enum Tier {
+        BASIC
+    }
+
+    enum MoreTiers {
+        GOLD,
+        BASIC
+    }
+
+    record Card(long balance, Tier tier) {}
+
+    record NewCard(long balance, MoreTiers tier, Optional<String> note) {}
+
+    private static <S> StateMachine<S> emitting(S state, S effect) {
+        return StateMachine.startingFrom(state)
+                .emitting(effect.getClass())
+                .on(
+                        Pay.class,
+                        (before, pay, meta) ->
+                                Applied.<S, Receipt>of(state, PAID).emit("a", effect))
+                .covering(Pay.class);
+    }
+
+    @Test
+    void addedConstantsAndFieldsHideNoChangedFold() {
+        String self = ReplayCheckTest.class.getName();
+        JournaledMachine.Codecs added = codecs(RELEASES.system(
+                ReplayCheckTest.class,
+                "\"~NewCard\" = \"" + self + "$Card\", \"~MoreTiers\" = \"" + self + "$Tier\"",
+                ""));
+        StateMachine<Card> first = emitting(new Card(12, Tier.BASIC), new Card(12, Tier.BASIC));
+        NewCard same = new NewCard(12, MoreTiers.BASIC, Optional.empty());
+        NewCard filled = new NewCard(12, MoreTiers.BASIC, Optional.of("new"));
+        JournaledMachine node = described(first);
+        node.snapshot =
+                Till.only(Effect.Take.class, node.machine.snapshotNow()).get(0).image();
+        node.ranges.clear();
+        node.ask(new Pay(1)).ask(new Pay(2)).noteState();
+        assertThat(node.ranges).map(range -> range.parts().size()).containsExactly(2, 0);
+
+        for (NewCard changed : List.of(
+                new NewCard(9, MoreTiers.BASIC, Optional.empty()), new NewCard(12, MoreTiers.GOLD, Optional.empty()))) {
+            assertThat(node.restart(added, emitting(changed, same)).alarm()).contains("the state");
+            assertThat(node.restart(added, emitting(same, changed)).alarm()).contains("scheduled NewCard");
+        }
+        for (NewCard unchanged : List.of(filled, same)) {
+            assertThat(node.restart(added, emitting(unchanged, unchanged)).alarm())
+                    .isEmpty();
+            assertThat(node.tracker.skipped()).isEmpty();
+        }
+
+        node.ask(new Pay(3)).noteState();
+        assertThat(node.restart(codecs(system), first).alarm())
+                .as("after a rollback")
+                .isEmpty();
+        assertThat(node.tracker.skipped()).isEmpty();
+    }
+
+    @Test
+    void whatAMigrationHidesIsReportedUntilTheNextSnapshot() {
+        ActorSystem<Void> migrated = RELEASES.system(ReplayCheckTest.class, "", "\"" + ACCOUNT + "\" = \"~ToCents\"");
+        JournaledMachine node = described(plain(PAYING)).restart(codecs(migrated), plain(new Account(10_000), PAYING));
+
+        assertThat(node.alarm()).isEmpty();
+        assertThat(node.tracker.skipped()).contains("skipped the state up to index 5");
+
+        node.machine.snapshotNow();
+        assertThat(node.tracker.skipped()).isEmpty();
+    }
+
+    /** Stands for a number that its serializer prints as the JDK does. */
+    record Printed(@JsonValue String text) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Printed {}
+    }
+
+    @Test
+    void aSerializerThatPrintsDifferentlyOnAnotherJdkRaisesNoAlarm() {
+        Function<String, StateMachine<Printed>> printing =
+                text -> plain(new Printed(text), (state, pay, meta) -> Applied.of(state, PAID));
+        JournaledMachine node = described(printing.apply("1.9999999999999998E23"));
+        assertThat(node.restart(printing.apply("2.0E23")).alarm()).contains("the state");
+
+        long thisJdk = ByteBuffer.wrap(
+                        new Digest().text("JDK " + Runtime.version().feature()).finish())
+                .getLong();
+        node.states.replaceAll(state -> new StoreRecord.StateNoted(
+                state.index(),
+                state.shape(),
+                state.hash(),
+                state.parts().stream().map(part -> part == thisJdk ? 0 : part).toList()));
+
+        assertThat(node.restart(printing.apply("2.0E23")).alarm()).isEmpty();
+        assertThat(node.tracker.skipped()).contains("the JDK");
+    }
+
+    /** Members with either order would have different outcome hashes, so the first node of a rollout must stop. */
+    @Test
+    void reorderedActionsStopAPlainStateUntilTheRollback() {
+        StateMachine<Account> first =
+                plain((account, pay, meta) -> replying(PAID).cancel("a").emit("b", new Mail(1)));
+        StateMachine<Account> tidied = plain(
+                (account, pay, meta) -> replying(PAID).emit("b", new Mail(1)).cancel("a"));
+        JournaledMachine node = described(first);
+
+        assertThat(node.restart(tidied).alarm()).contains("timers, effects", "Deploy the release");
+        assertThat(node.restart(first).alarm()).isEmpty();
+    }
+
+    @Test
+    void theStoredPartsNeverChangeAndWaitForTheirLevel() {
+        JournaledMachine earlier = history(plain(PAYING)).noteState();
+
+        assertThat(earlier.states.get(0).parts()).isEmpty();
+        assertThat(earlier.ranges).allMatch(range -> range.parts().isEmpty());
+        assertThat(described(plain(PAYING)).states.get(0).parts().hashCode()).isEqualTo(-1606855487);
     }
 
     /** Has its own JSON form, and a cache. */

@@ -49,6 +49,7 @@ final class Mutants {
         all.addAll(ImageMutants.agreement());
         all.addAll(ReplayMutants.falseAlarms());
         all.addAll(ReplayMutants.missedChanges());
+        all.addAll(PlainFoldMutants.all());
         all.addAll(OtherMutants.gateway());
         all.addAll(GroupMutants.among());
         all.addAll(GroupMutants.batching());

@@ -25,7 +25,7 @@ final class ReplayMutants {
                         .caughtByUnitTest(
                                 "io.murmuration.core.log.MetadataWritesTest#aRangeOfResultsEndsAtASnapshotAndAtAGap"),
                 Mutant.of("part of a range is compared", "replay check", "a replay from a snapshot stops")
-                        .patch("core/apply/ReplayCheck.java", "range.first() <= index);", "range.last() <= index);")
+                        .patch("core/apply/ReplayCheck.java", "element().first() <= index", "element().last() <= index")
                         .caughtByUnitTest(TEST + "aRangeThatAnotherMembersSnapshotOverlapsIsSkipped"),
                 Mutant.of("results noted below their level", "replay check", "a rollback cannot read the journal")
                         .patch("core/apply/ResultTracker.java", "first == NONE && isActive()", "first == NONE")
@@ -41,7 +41,7 @@ final class ReplayMutants {
                         .patch("core/apply/Machine.java", "if (appliedState.isUnchecked()) {", "if (false) {")
                         .caughtByUnitTest(HELD_BACK),
                 Mutant.of("replies during the check", "replay check", "a caller gets a rewritten reply")
-                        .patch("core/apply/Machine.java", " && !appliedState.isUnchecked()", "")
+                        .patch("core/apply/Machine.java", "answering() && !appliedState.isUnchecked()", "answering()")
                         .caughtByUnitTest(HELD_BACK),
                 Mutant.of("streams during the check", "replay check", "a watcher sees a rewritten state")
                         .patch("core/apply/Watches.java", "appliedState.isUnchecked()", "false")

@@ -28,7 +28,7 @@ public record Redeployment(SimCodec shared, int release) implements Codec {
         List<? extends StateMachine<?>> releases();
     }
 
-    /** A command whose type differs between releases. */
+    /** A command or plain state whose type differs between releases. */
     public interface Changing {
         /** Whether the release's constructor accepts this value. */
         default boolean isReadableBy(int release) {

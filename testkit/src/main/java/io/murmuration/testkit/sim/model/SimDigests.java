@@ -39,7 +39,7 @@ final class SimDigests implements ValueDigests {
     }
 
     @Override
-    public OptionalLong hashState(Object state, BooleanSupplier cancelled) {
+    public OptionalLong hashState(Form form, Object state, BooleanSupplier cancelled) {
         return OptionalLong.of(state.hashCode());
     }
 }

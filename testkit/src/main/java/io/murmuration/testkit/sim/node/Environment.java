@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
+import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.Codec;
@@ -154,6 +155,11 @@ public interface Environment {
 
     /** A fold has scheduled a timer or emitted an effect. */
     default void acts() {}
+
+    /** What a starting replica shares with those of its process that have the same folds. By default there are none. */
+    default ReplayMismatches mismatches(SimNode node) {
+        return new ReplayMismatches();
+    }
 
     default ElectionSettings election(SimNode node, Duration timeout) {
         return ElectionSettings.of(timeout);

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.driver.GroupDriver;
+import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.actor.driver.ReplicaLifecycle;
 import io.murmuration.actor.driver.StartMode;
 import io.murmuration.machine.MachineOptions;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class SimLifecycle implements ReplicaLifecycle.Host {
     final ReplicaLifecycle core;
     private final SimNode node;
+    private final ReplayMismatches mismatches;
     private final @Nullable GroupStart groupStart;
 
     /** {@code groupStart} is null if the group starts with the process. */
     SimLifecycle(SimNode node, @Nullable GroupStart groupStart) {
         this.node = node;
+        this.mismatches = node.environment().mismatches(node);
         this.groupStart = groupStart;
         Supplier<Collection<String>> contacts = groupStart == null ? null : groupStart.contacts();
         if (contacts == null && node.environment().suggested() != null) {
@@ -53,6 +56,11 @@ final class SimLifecycle implements ReplicaLifecycle.Host {
     @Override
     public MachineOptions options() {
         return node.environment().machine(node).options();
+    }
+
+    @Override
+    public ReplayMismatches mismatches() {
+        return mismatches;
     }
 
     @Override

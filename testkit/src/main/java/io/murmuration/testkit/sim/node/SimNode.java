@@ -304,7 +304,7 @@ public final class SimNode {
     }
 
     /** The status of each actor of the replica; empty unless they run. */
-    List<StatusPart> statusParts() {
+    public List<StatusPart> statusParts() {
         SimReplicaActors actors = actors();
         return actors == null ? List.of() : actors.status();
     }

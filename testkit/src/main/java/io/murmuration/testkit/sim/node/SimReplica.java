@@ -10,6 +10,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
 import io.murmuration.core.model.StartingPoint;
+import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.util.Collection;
 import java.util.Objects;
@@ -105,7 +106,9 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
         point = snapshot == null
                 ? StartingPoint.of(journal, EntryId.NONE, Members.NONE)
                 : StartingPoint.of(journal, snapshot.last(), snapshot.members());
-        if (reseeds || (snapshot == null ? 0 : snapshot.last().index()) < node.unfoldable()) {
+        if (reseeds
+                || lifecycle.hasUndecodable()
+                || (snapshot == null ? 0 : snapshot.last().index()) < node.unfoldable()) {
             point = StartingPoint.withoutState(journal);
         }
         newest = point.state() == StartingPoint.State.SNAPSHOT ? snapshot : null;
@@ -117,9 +120,15 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
 
     private @Nullable Image<?> loadNewest(SimSnapshotReader reader) {
         Blocks stored = node.disk().newestSnapshot();
-        return stored == null
-                ? null
-                : Image.of(reader.read(stored), node.group().codec());
+        if (stored == null) {
+            return null;
+        }
+        Image<?> image = Image.of(reader.read(stored), node.group().codec());
+        if (image.state() instanceof Redeployment.Changing state && !state.isReadableBy(node.release())) {
+            lifecycle.receive(new GroupMessage.Undecodable(image.last().index(), "its type has changed"));
+            return null;
+        }
+        return image;
     }
 
     @Override
@@ -127,11 +136,15 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
         ReplicaId id = Objects.requireNonNull(replica);
         actors = new SimReplicaActors(
                 node, id, Objects.requireNonNull(point), newest, newestBytes, tables, random.split());
+        if (lifecycle.isSuspended()) {
+            actors.machine().suspend();
+        }
         node.admitted();
         node.environment().observer().inForce(node, actors.log().members().inForce());
         node.host().registers(node);
         post(ActorKind.GATEWAY, new Message.ReplicaUp(id.id()));
         actors.start();
+        lifecycle.actorsStarted();
     }
 
     @Override

@@ -1,0 +1,179 @@
+package io.murmuration.testkit.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.testkit.sim.model.Redeployment;
+import io.murmuration.testkit.sim.node.SimNode;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A release changes the folds of a plain state without a machine version. */
+final class PlainFoldsTest {
+    private static final StateMachine<?> FREE = charging(0);
+    private static final StateMachine<?> WITH_FEE = charging(10);
+    private static final StateMachine<?> RETYPED = charging(10);
+
+    private final PlainShards nodes = new PlainShards(FeatureLevel.LATEST, FREE, WITH_FEE, RETYPED);
+    private final PlainShards.Shard group = nodes.first;
+    private final SimNode changed = group.node("n1");
+
+    record Wallet(long balance) implements Redeployment.Changing {
+        @Override
+        public boolean isReadableBy(int release) {
+            return release < 2;
+        }
+    }
+
+    sealed interface Change {}
+
+    /** Changes only the state. */
+    record Refund() implements Change, Command<Void> {}
+
+    /** Has only a reply. */
+    record Quote() implements Change, Command<Long> {}
+
+    private static StateMachine<Wallet> charging(long fee) {
+        return StateMachine.startingFrom(new Wallet(0))
+                .on(Refund.class, (wallet, refund, meta) -> Applied.of(new Wallet(wallet.balance() + 100 - fee)))
+                .on(Quote.class, (wallet, quote, meta) -> Applied.of(wallet, fee))
+                .covering(Change.class);
+    }
+
+    private void deploy(StateMachine<?> release) {
+        nodes.pass(2_000);
+        nodes.start(changed, release);
+        nodes.pass(5_000);
+    }
+
+    private void askSteadily(Command<?> command) {
+        for (int count = 0; count < 25; count++) {
+            group.ask(command);
+            nodes.pass(100);
+        }
+    }
+
+    @Test
+    void noEntryBeforeAnUndecodableSnapshotIsFoldedAgain() {
+        group.snapshot("n2");
+        group.snapshot("n3");
+        group.ask(new Refund());
+        group.snapshot("n1");
+        assertThat(changed.log().base().index()).isZero();
+
+        deploy(RETYPED);
+
+        assertThat(changed.diverged()).isFalse();
+        assertThat(changed.state()).isEqualTo(new Wallet(100));
+    }
+
+    @Test
+    void anotherReplyStopsAMemberOfABusyGroup() {
+        deploy(WITH_FEE);
+        group.ask(new Refund());
+        askSteadily(new Quote());
+
+        assertThat(group.nodes()).filteredOn(SimNode::diverged).containsExactly(changed);
+    }
+
+    @Test
+    void anotherStateIsReportedInABusyGroup() {
+        deploy(WITH_FEE);
+        askSteadily(new Refund());
+
+        assertThat(group.reporting()).containsExactly("n1");
+    }
+
+    @Test
+    void theLastCommandBeforeAPauseIsCompared() {
+        deploy(WITH_FEE);
+        group.ask(new Refund());
+        group.ask(new Quote());
+        nodes.pass(1_500);
+
+        assertThat(group.nodes()).filteredOn(SimNode::diverged).containsExactly(changed);
+    }
+
+    @Test
+    void aMemberThatReturnsToAnIdleGroupIsCompared() {
+        changed.host().crash(0);
+        group.ask(new Refund());
+        group.ask(new Refund());
+        nodes.second.ask(new Quote());
+        deploy(WITH_FEE);
+
+        assertThat(group.reporting()).containsExactly("n1");
+        assertThat(nodes.second.node("n1").diverged()).isTrue();
+
+        group.hashesSent = 0;
+        nodes.pass(10_000);
+        assertThat(group.hashesSent).as("hashes of an idle group").isZero();
+    }
+
+    @Test
+    void aMemberSendsNoHashForEachPeriodThatItHasMissed() {
+        changed.host().crash(0);
+        for (int count = 0; count < 10; count++) {
+            group.ask(new Refund());
+            nodes.pass(9_000);
+        }
+        group.hashesSent = 0;
+        deploy(FREE);
+
+        assertThat(group.hashesSent)
+                .as("of the outcomes and the state, to two members")
+                .isEqualTo(4);
+        assertThat(group.reporting()).isEmpty();
+    }
+
+    @Test
+    void anEarlierLevelComparesOnlyAtItsFixedIndices() {
+        PlainShards earlier = new PlainShards(FeatureLevel.CHECKED_REPLAY, FREE);
+        earlier.first.ask(new Refund());
+        earlier.pass(5_000);
+
+        assertThat(earlier.first.hashesSent).isZero();
+    }
+
+    @Test
+    void afterAMismatchTheOtherShardOnlyVotesAndStoresUntilTheRollback() {
+        PlainShards.Shard other = nodes.second;
+        SimNode suspended = other.node("n1");
+        group.ask(new Refund());
+        deploy(WITH_FEE);
+        assertThat(changed.diverged()).isTrue();
+
+        other.node("n2").host().crash(0);
+        for (int election = 0; election < 3; election++) {
+            nodes.start(other.node("n3"), FREE);
+            for (int step = 0; step < 40; step++) {
+                nodes.pass(100);
+                assertThat(suspended.leads()).isFalse();
+            }
+        }
+        other.ask(new Refund());
+        nodes.pass(2_000);
+        assertThat(suspended.state()).isEqualTo(new Wallet(0));
+
+        deploy(FREE);
+        assertThat(List.of(changed.state(), suspended.state())).containsOnly(new Wallet(100));
+    }
+
+    @Test
+    void eachShardStillChecksItsOwnReplay() {
+        group.ask(new Refund());
+        nodes.second.ask(new Refund());
+        nodes.pass(2_000);
+        nodes.start(changed, WITH_FEE);
+        SimNode late = nodes.second.node("n1");
+        late.stopGroup();
+        nodes.pass(2_000);
+        late.startGroup();
+        nodes.pass(2_000);
+
+        assertThat(List.of(changed, late)).allMatch(SimNode::diverged);
+    }
+}
