@@ -49,7 +49,10 @@ final class StateGate {
     private Phase phase = Phase.DUE;
     private long phaseEnds = Deadline.NEVER;
     private long comparison;
-    private long membersIndex;
+
+    /** The configuration of the last comparison. Its index would not do, because each compaction moves that. */
+    private Members compared = Members.NONE;
+
     private long pauseNanos;
     private List<String> differing = List.of();
     private List<String> missing = List.of();
@@ -81,7 +84,7 @@ final class StateGate {
         if (phase == Phase.DUE) {
             phase = Phase.COMPARING;
             comparison = state.folded().nextComparison();
-            membersIndex = state.membersIndex();
+            compared = state.members();
         }
     }
 
@@ -92,7 +95,7 @@ final class StateGate {
 
     /** Returns whether another comparison has become due. Any new configuration voids the last one. */
     boolean step(long now) {
-        if (phase == Phase.DUE || (membersIndex == state.membersIndex() && !Deadline.due(phaseEnds, now))) {
+        if (phase == Phase.DUE || (compared.equals(state.members()) && !Deadline.due(phaseEnds, now))) {
             return false;
         }
         phase = Phase.DUE;

@@ -8,6 +8,8 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Recovered;
+import io.murmuration.core.model.SnapshotRpc.Held;
+import io.murmuration.core.model.SnapshotRpc.SnapshotId;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +146,19 @@ final class StateGateTest {
 
         assertThat(level()).isEqualTo(6);
         assertThat(log.comparison()).isGreaterThan(earlier);
+    }
+
+    @Test
+    void aComparisonOutlastsACompaction() {
+        lead(THREE.withFeatureLevel(6));
+        long running = log.comparison();
+        log.applied(log.commit());
+        respond(log.compact(new Held(new SnapshotId(peer("l"), log.commit(), 7), log.last(), 1_000), now));
+        assertThat(log.base()).isEqualTo(log.last());
+
+        respond(log.compared(running, EQUAL, Map.of(), now));
+
+        assertThat(level()).isEqualTo(7);
     }
 
     @Test
