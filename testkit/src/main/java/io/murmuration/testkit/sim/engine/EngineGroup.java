@@ -38,6 +38,11 @@ public abstract class EngineGroup implements Environment {
     /** Without entities, a simulated snapshot has a few kilobytes, and stands for a larger one. */
     private static final int CHUNK_SCALE = 100;
 
+    /** For each millisecond of the election timeout. */
+    private static final int PADDING_BYTES_PER_MILLI = 600;
+
+    private static final List<Integer> PIECE_BYTES = List.of(2 << 10, 16 << 10, Integer.MAX_VALUE);
+
     protected final SimEngine engine;
     private final CatchUpChecker catchUp = new CatchUpChecker();
     private final LeaderFolds leaderFolds = new LeaderFolds();
@@ -217,6 +222,10 @@ public abstract class EngineGroup implements Environment {
         long bytes = HEADER_BYTES;
         if (body instanceof LogRpc.AppendEntries append) {
             bytes += Entry.size(append.entries());
+        } else if (body instanceof LogRpc.EntryPiece piece) {
+            bytes += piece.bytes().size();
+        } else if (body instanceof LogRpc.EntryEnd end) {
+            bytes += Entry.size(end.append().entries());
         } else if (body instanceof SnapshotRpc.SnapshotChunk chunk) {
             bytes += chunk.bytes().size() * (group.hasTable() ? 1 : CHUNK_SCALE);
         } else if (body instanceof ClientRpc.Propose propose) {
@@ -225,6 +234,21 @@ public abstract class EngineGroup implements Environment {
             }
         }
         return bytes;
+    }
+
+    @Override
+    public int pieceBytesMax() {
+        return group.hasRandomFolds() && profile.steady == null
+                ? engine.random("pieces").pick(PIECE_BYTES)
+                : Integer.MAX_VALUE;
+    }
+
+    /** A snapshot must arrive within the checks' deadlines, and a steady run's links are sized for its commands. */
+    @Override
+    public int paddingBytesMax() {
+        return profile.steady == null
+                ? PADDING_BYTES_PER_MILLI * (int) (profile.timeout / FaultProfile.MILLI)
+                : profile.steady.weight();
     }
 
     @Override

@@ -124,6 +124,16 @@ public interface Environment {
         throw new UnsupportedOperationException("This environment has no machine of entities.");
     }
 
+    /** The largest piece of an entry that a new process sends. */
+    default int pieceBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** The most padding that an entity of a built-in machine gets. */
+    default int paddingBytesMax() {
+        return Integer.MAX_VALUE;
+    }
+
     default LeaderFolds leaderFolds() {
         throw new UnsupportedOperationException("This environment has no machine of entities.");
     }

@@ -60,7 +60,7 @@ public final class SimHost {
         comparisons = new ComparisonTurns();
         scans = new EntityScans();
         SimNode first = nodes.get(0);
-        linkWindows = new LinkWindows();
+        linkWindows = new LinkWindows(nodes.get(nodes.size() - 1).environment().pieceBytesMax());
         logDisk = new LogDiskBudget(() -> first.environment().logDiskBytesMax() * nodes.size());
         Environment environment = first.environment();
         memory = new EvictionShares(

@@ -113,7 +113,10 @@ public final class SimTables implements TableSnapshots.Heads {
         @Override
         public Encoded encode(Object entity) {
             Encoded small = node.group().codec().encodeEntity(entity);
-            return entity instanceof SimCodec.Sized sized ? Padding.add(small, sized.bytes(), node.number()) : small;
+            return entity instanceof SimCodec.Sized sized
+                    ? Padding.add(
+                            small, Math.min(sized.bytes(), node.environment().paddingBytesMax()), node.number())
+                    : small;
         }
 
         @Override

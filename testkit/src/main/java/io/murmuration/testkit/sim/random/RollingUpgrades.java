@@ -35,7 +35,7 @@ final class RollingUpgrades {
     private final int[] releases;
     private final int lastRelease;
 
-    /** So many releases count as one, and take turns in any run. */
+    /** So many releases count as one, and take turns. Without the fault, a run has the last of them. */
     private final int variants;
 
     /** Below the latest level a fold that throws stops the group, and entities are refused. Then only releases vary. */
@@ -51,6 +51,7 @@ final class RollingUpgrades {
         this.releases = new int[nodes];
         this.variants = group.hasRandomFolds() ? Redeployment.RandomFolds.VARIANTS : 1;
         this.lastRelease = group.releases().size() / variants - 1;
+        Arrays.fill(releases, group.hasRandomFolds() ? lastRelease : 0);
         this.simulation = simulation;
         this.engine = simulation.engine();
         this.random = random;

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Dice implements Workload, Redeployment.OfService {
     private static final Table<Mark> MARKS = Table.of("marks", Mark.class);
     private static final Index<Mark, Integer> FACE = MARKS.index("face", Mark::face);
+    private static final int FIRST_CORRECT = 2 * Redeployment.RandomFolds.VARIANTS;
     private static final int DELTA_BYTES = 4_200;
     private static final int PIECES_BYTES = 140_000;
 
@@ -68,21 +69,21 @@ public final class Dice implements Workload, Redeployment.OfService {
         this.upgraded = !sharded && entropy.chance(0.1) ? "" : cup(entropy);
     }
 
-    /** The variants of version 1. A single group also has those of version 2, first with an upgrade that throws. */
+    /** The variants of version 2. In a single group, those of versions 1 and 2 whose upgrades throw precede them. */
     @Override
     public List<StateMachine<Entities<Cup>>> releases() {
-        return IntStream.range(0, (sharded ? 1 : 3) * Redeployment.RandomFolds.VARIANTS)
+        return IntStream.range(sharded ? FIRST_CORRECT : 0, FIRST_CORRECT + Redeployment.RandomFolds.VARIANTS)
                 .mapToObj(this::release)
                 .toList();
     }
 
     public ShardedGroup<Entities<Cup>> service() {
         return ShardedGroup.of(
-                "dice", release(0), ShardSettings.ofShards(shards).withReplicationFactor(3));
+                "dice", release(FIRST_CORRECT), ShardSettings.ofShards(shards).withReplicationFactor(3));
     }
 
     private StateMachine<Entities<Cup>> release(int number) {
-        int generation = number / Redeployment.RandomFolds.VARIANTS;
+
         return Entities.startingFrom(new Cup(0, 0), ToCup.class, ToCup::cup)
                 .table(MARKS)
                 .index(FACE)
@@ -94,10 +95,13 @@ public final class Dice implements Workload, Redeployment.OfService {
                 .onRows(
                         Upgrade.class,
                         (cup, rows, upgrade, meta) -> Applied.of(new Cup(
-                                cup.sum() + (isLogged(rows, generation == 1) ? entropy.nextInt() : 1), cup.bytes())))
+                                cup.sum() + (isLogged(rows, number < FIRST_CORRECT) ? entropy.nextInt() : 1),
+                                cup.bytes())))
                 .answering(Show.class, Show::cup, (cup, show) -> cup)
                 .emitting(Roll.class)
-                .version(generation == 0 ? 1 : 2, (from, to) -> new Upgrade(upgraded, from, to))
+                .version(
+                        number < Redeployment.RandomFolds.VARIANTS ? 1 : 2,
+                        (from, to) -> new Upgrade(upgraded, from, to))
                 .build();
     }
 
