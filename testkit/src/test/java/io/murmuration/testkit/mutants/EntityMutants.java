@@ -44,7 +44,7 @@ final class EntityMutants {
                                 "() -> disk.checkpoint(index)",
                                 "() -> { String name = disk.checkpoint(index); disk.write(table); return name; }")
                         .withEntities("CRASH")
-                        .caughtBy("TABLE_INTACT", "SAME_STATE", "TRUE_READ")
+                        .caughtBy("TABLE_INTACT", "SAME_STATE", "LOGGED_RESULT", "TRUE_READ")
                         .from(8),
                 Mutant.of("checkpoint without its last batch", SOURCE, "no snapshot can be loaded")
                         .patch(
@@ -61,7 +61,7 @@ final class EntityMutants {
                 Mutant.of("one change too many trimmed", SOURCE, "an entity loses a command")
                         .patch(ROWS, "if (node.index() > written) { kept", "if (node.index() > written + 1) { kept")
                         .withEntities("SLOW_DISK")
-                        .caughtBy("SAME_STATE", "TRUE_READ")
+                        .caughtBy("SAME_STATE", "LOGGED_RESULT", "TRUE_READ")
                         .from(3),
                 Mutant.of("deletions not written", SOURCE, "a deleted entity returns")
                         .patch(
@@ -69,7 +69,7 @@ final class EntityMutants {
                                 "if (node.index() > written) { each",
                                 "if (node.index() > written && node.value().length > 0) { each")
                         .withEntities("LOSS")
-                        .caughtBy("MANAGED_STATE", "SAME_STATE", "TRUE_READ")
+                        .caughtBy("MANAGED_STATE", "SAME_STATE", "LOGGED_RESULT", "TRUE_READ")
                         .from(5),
                 Mutant.of("stored row hides its change", SOURCE, "a page shows an outdated entity")
                         .patch(
@@ -77,7 +77,7 @@ final class EntityMutants {
                                 "Row next = order <= 0 ? change : row;",
                                 "Row next = order < 0 ? change : row;")
                         .withEntities("LOSS")
-                        .caughtBy("MANAGED_STATE", "SAME_STATE", "TRUE_READ"));
+                        .caughtBy("MANAGED_STATE", "SAME_STATE", "LOGGED_RESULT", "TRUE_READ"));
     }
 
     static List<Mutant> recovery() {
@@ -89,8 +89,8 @@ final class EntityMutants {
                 Mutant.of("index of a checkpoint unchecked", SOURCE, "older rows are combined with newer sessions")
                         .patch(WORKING, "AppliedIndex.require(copy, checkpoint, index);", "")
                         .withEntities("DAMAGED_TABLE")
-                        .caughtBy("SAME_STATE", "TRUE_READ", "MANAGED_STATE")
-                        .from(10),
+                        .caughtBy("SAME_STATE", "LOGGED_RESULT", "TRUE_READ", "MANAGED_STATE")
+                        .from(11),
                 Mutant.of("corrupt table not refilled", SOURCE, "the replica fails again and again")
                         .patch(
                                 "actor/driver/ReplicaLifecycle.java",
@@ -102,15 +102,15 @@ final class EntityMutants {
                         .patch("core/apply/Evaluator.java", "thrown instanceof TableFailed disk ? disk :", "")
                         .withEntities("DAMAGED_TABLE")
                         .caughtBy("REJECTION_STANDS", "CORE")
-                        .from(6),
+                        .from(14),
                 Mutant.of("last rows of a snapshot not imported", SOURCE, "a table that moves to disk loses entities")
                         .patch(
                                 WORKING,
                                 "diskBytes = writeBatch().diskBytes();",
                                 "batch.clear(); diskBytes = writeBatch().diskBytes();")
                         .withEntities("CRASH")
-                        .caughtBy("MANAGED_STATE", "SAME_STATE", "TRUE_READ")
-                        .from(3));
+                        .caughtBy("MANAGED_STATE", "SAME_STATE", "LOGGED_RESULT", "TRUE_READ")
+                        .from(6));
     }
 
     static List<Mutant> transfers() {
@@ -122,7 +122,7 @@ final class EntityMutants {
                                 "return snapshots.finishImport(envelope, table);",
                                 "table.dropBatch(); return snapshots.finishImport(envelope, table);")
                         .withEntities("CUT")
-                        .caughtBy("SAME_STATE", "TRUE_READ")
+                        .caughtBy("SAME_STATE", "LOGGED_RESULT", "TRUE_READ")
                         .from(7),
                 Mutant.of("earlier chunk served again", SOURCE, "no download completes")
                         .patch(
@@ -135,7 +135,7 @@ final class EntityMutants {
                 Mutant.of("successor folded before its last rows", SOURCE, "a member of a recovered group diverges")
                         .patch(SNAPSHOTS, "must find every row. disk.endImport();", "must find every row.")
                         .withEntities("LOST_MAJORITY")
-                        .caughtBy("INCIDENT_FOUND", "SAME_STATE", "SUCCESSION"),
+                        .caughtBy("INCIDENT_FOUND", "SAME_STATE", "LOGGED_RESULT", "SUCCESSION"),
                 Mutant.of("successor's index in its checkpoint", SOURCE, "a member of a recovered group cannot restart")
                         .patch(SNAPSHOTS, "-> checkpoint[0]", "-> disk.checkpoint(image.last().index())")
                         .withEntities("LOST_MAJORITY", "RESTORE_BACKUP")
@@ -176,7 +176,7 @@ final class EntityMutants {
                         .patch("actor/driver/TableTransfers.java", "reads.addAction(served.chunks()::close);", "")
                         .withEntities("CUT")
                         .caughtBy("TABLE_BOUNDED")
-                        .from(27));
+                        .from(30));
     }
 
     static List<Mutant> memory() {
@@ -187,9 +187,9 @@ final class EntityMutants {
                         .caughtBy("TABLE_BOUNDED"),
                 Mutant.of("replay ignores its share", SOURCE, "a restart exhausts the heap")
                         .patch(MACHINE, "writeUncheckedChanges();", "")
-                        .withEntities("CRASH")
+                        .withEntities("CRASH", "UPGRADE")
                         .caughtBy("TABLE_BOUNDED")
-                        .from(13),
+                        .from(24),
                 Mutant.of("folds ignore the node's excess", SOURCE, "many shards exhaust the heap")
                         .patch(MACHINE, "!memory.admits(TableMemory.Use.CHANGES)", "count < 0")
                         .caughtByUnitTest(TEST + "foldsWaitWhileOtherGroupsExceedTheirShares"),
@@ -209,16 +209,16 @@ final class EntityMutants {
                                 "store.apply(edits.get(at),",
                                 "store.apply(new RowTable.Edit(edits.get(at).key(), 0, null),")
                         .withEntities("LOSS")
-                        .caughtBy("SAME_STATE"),
+                        .caughtBy("SAME_STATE", "LOGGED_RESULT"),
                 Mutant.of("reuse drops the mailbox", SOURCE, "a sent command is applied twice")
                         .patch("core/apply/AppliedState.java", "rewrapped(change.state(),", "rewrapped(state,")
                         .withShardedEntities("LOSS")
-                        .caughtBy("SAME_STATE"),
+                        .caughtBy("SAME_STATE", "LOGGED_RESULT"),
                 Mutant.of("reuse drops the digests", SOURCE, "a former leader cannot restart")
                         .patch("core/apply/ResultTracker.java", "sums.addAll(change.sums());", "")
-                        .withEntities("CRASH")
+                        .withEntities("CRASH", "UPGRADE")
                         .caughtBy("CORE: gives other results")
-                        .from(3),
+                        .from(7),
                 Mutant.of("reuse of a discarded dry run", SOURCE, "the leader applies another command")
                         .patch(DRY_RUNS, "committed.kept().clear();", "")
                         .caughtByUnitTest(TEST + "aDiscardedDryRunIsNotReused"),
@@ -260,7 +260,7 @@ final class EntityMutants {
                         .patch("machine/internal/TimerKey.java", ".replace(\"/\", \"%2F\")", "")
                         .withEntities("LOSS")
                         .caughtBy("TIMER_ONCE")
-                        .from(3),
+                        .from(4),
                 Mutant.of("size unchecked between shards", SOURCE, "an acknowledged credit never arrives")
                         .patch(
                                 "core/apply/leader/SentCommands.java",

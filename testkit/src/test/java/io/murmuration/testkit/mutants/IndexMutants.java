@@ -19,7 +19,7 @@ final class IndexMutants {
                                 "!setEntries(index.entries(cell.key(), old), null)",
                                 "false")
                         .withFaults(TABLES + "LOSS")
-                        .caughtBy("INDEX_MATCHES"),
+                        .caughtBy("LAW: only a changed function", "INDEX_MATCHES"),
                 Mutant.of("folds skip an index that is being built", SOURCE, "it misses changes behind the build")
                         .patch(
                                 "machine/internal/CellWriter.java",
@@ -53,7 +53,7 @@ final class IndexMutants {
                 Mutant.of("descending scan merged upwards", SOURCE, "a fold on disk sees deleted rows")
                         .patch("core/apply/entities/MergedCursor.java", "descending ? -1 : 1", "1")
                         .withFaults(TABLES + "SLOW_DISK")
-                        .caughtBy("SAME_STATE", "TRUE_READ", "REJECTION_STANDS"),
+                        .caughtBy("SAME_STATE", "LOGGED_RESULT", "TRUE_READ", "REJECTION_STANDS"),
                 Mutant.of("gap survives a new row", SOURCE, "a scan misses the row")
                         .patch("core/apply/entities/RowTable.java", "gaps.splitAt(key)", "gaps")
                         .caughtByUnitTest("io.murmuration.core.apply.entities.RowTableTest"

@@ -87,6 +87,7 @@ final class Mutants {
         all.addAll(RolloutMutants.all());
         all.addAll(SchemaMutants.ofServices());
         all.addAll(FeedMutants.all());
+        all.addAll(ResultMutants.all());
         all.addAll(PurgeMutants.all());
         all.addAll(EntityMutants.recovery());
         all.addAll(EntityMutants.transfers());

@@ -17,7 +17,8 @@ final class PurgeMutants {
                                 "confirmed.containsAll(members)",
                                 "!confirmed.isEmpty()")
                         .withEntities("PURGE,LATEST_LEVEL,CUT")
-                        .caughtBy("PURGED"),
+                        .caughtBy("PURGED")
+                        .from(7),
                 Mutant.of("table is not compacted", SOURCE, "its files keep replaced rows")
                         .patch(REPLICA, "enter(Stage.COMPACT);", "enter(Stage.SNAPSHOT);")
                         .withEntities("PURGE,LATEST_LEVEL,LOSS")

@@ -21,7 +21,7 @@ final class RowMutants {
                 Mutant.of("key rows restart at position 0", SOURCE, "a restart overwrites keys")
                         .patch("core/apply/rows/RowKeys.java", "end = counters.end();", "")
                         .withEntities("CRASH")
-                        .caughtBy("MANAGED_STATE", "TABLE_INTACT", "KEY_ONCE", "SAME_STATE")
+                        .caughtBy("MANAGED_STATE", "TABLE_INTACT", "KEY_ONCE", "SAME_STATE", "LOGGED_RESULT")
                         .from(3),
                 Mutant.of("expired key row still counts", SOURCE, "a new command is taken for a retry")
                         .patch("core/apply/rows/RowKeys.java", " && key.elapsedMillis() >= retainedSinceMillis", "")

@@ -26,31 +26,25 @@ final class SchemaMutants {
         return List.of(
                 Mutant.of("distrusted index is served", SOURCE, "a query misses rows")
                         .patch("machine/internal/Catalog.java", "cells.rules().mismatched().contains(id)", "false")
-                        .caughtByUnitTest(SCENARIOS + "aMemberRefusesItsReadersAndRepeatsALostReport"),
+                        .caughtByUnitTest(SCENARIOS + "aMemberRefusesAnIndexWhoseEntriesAreRightButIncomplete"),
                 Mutant.of("changed index function not noticed", SOURCE, "a query misses rows")
                         .patch("actor/driver/EntityScanDriver.java", "!indices.isEmpty()", "false")
-                        .withFaults(TABLES + "UPGRADE")
-                        .caughtBy("TRUE_READ", "INDEX_MATCHES")
-                        .from(27),
+                        .caughtByUnitTest(SCENARIOS + "aChangedFunctionIsFoundWithoutAReadOrAWrite"),
                 Mutant.of("missed build leaves no mark", SOURCE, "an unchanged index waits for an operator")
                         .patch("machine/internal/SchemaChange.java", "writer.mark(target, Stale.OUTDATED);", "")
                         .caughtByUnitTest(SCENARIOS + "aSnapshotRemembersThatAnIndexHasMissedItsBuild"),
                 Mutant.of("discarded entries stay", SOURCE, "a former index takes space, or spoils the next build")
                         .patch("machine/internal/SchemaChange.java", "remain ? Stale.OUTDATED.name() : null", "null")
                         .withFaults(TABLES + "UPGRADE")
-                        .caughtBy("INDEX_MATCHES", "LIVENESS"),
-                Mutant.of("index entries are digested", SOURCE, "a release with other indices cannot replay the log")
-                        .patch("core/apply/ResultSums.java", "!localIndices ||", "true ||")
-                        .withFaults(TABLES + "UPGRADE")
-                        .caughtBy("CORE")
-                        .from(6),
+                        .caughtBy("INDEX_MATCHES", "LIVENESS")
+                        .from(4),
                 Mutant.of("description leaves the index timer", SOURCE, "two mechanisms manage the indices")
                         .patch(
                                 "core/apply/SchemaEntries.java",
                                 "state.managed().timers.cancel(Maintenance.INDEX.timer().key());",
                                 "")
-                        .withFaults(TABLES + "UPGRADE")
-                        .caughtBy("MANAGED_STATE", "TIMER_ONCE"),
+                        .caughtByUnitTest("io.murmuration.testkit.sim.node.StoredSchemaTest"
+                                + "#theFirstDescriptionTakesOverABuildFromTheTimer"),
                 Mutant.of("schema report sent once", SOURCE, "one member refuses its readers for ever")
                         .patch(
                                 "core/apply/leader/SchemaReports.java",

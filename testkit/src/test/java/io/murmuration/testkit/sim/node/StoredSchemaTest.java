@@ -260,6 +260,21 @@ class StoredSchemaTest {
     }
 
     @Test
+    void theFirstDescriptionTakesOverABuildFromTheTimer() {
+        Index<Member, String> added = MAIL.addedIn(1);
+        start(teams(MEMBERS).index(added).version(1), FeatureLevel.CHECKED_REPLAY, 3);
+        leader.commit(new Payload.MembersSet(leader.machine.members().withMachineVersion(1)));
+        leader.commit(new Payload.MembersSet(leader.machine.members().withFeatureLevel(FeatureLevel.LATEST)));
+        assertThat(leader.machine.managed().timers()).hasSize(1);
+
+        leader.commit(new Payload.SchemaChanged(schema().description().text()));
+
+        assertThat(leader.machine.managed().timers()).isEmpty();
+        confirm(LoneLeader.SECOND, LoneLeader.THIRD);
+        assertThat(count(added.all())).isEqualTo(3);
+    }
+
+    @Test
     void anAliasThatWasForgottenAtTheFirstDescriptionCanBeAdded() {
         start(rooms().kind("teams", teams(MEMBERS)), FeatureLevel.CHECKED_REPLAY, 3);
         deploy(rooms().kind("squads", teams(MEMBERS)));

@@ -33,13 +33,14 @@ final class SchemaScenariosTest {
 
     private static final StateMachine<?> THIRDS = indexing(3);
     private static final StateMachine<?> HALVES = indexing(2);
+    private static final StateMachine<?> EVERY = indexing(1);
     private static final StateMachine<?> UNINDEXED = writing().build();
     private static final StateMachine<?> DROPPING = books().on(Write.class, (book, write, meta) -> Applied.of(book))
             .droppingTable("notes")
             .droppingKind("alarms")
             .build();
 
-    private final RedeployedGroup group = new RedeployedGroup(THIRDS, HALVES, UNINDEXED, DROPPING);
+    private final RedeployedGroup group = new RedeployedGroup(THIRDS, HALVES, EVERY, UNINDEXED, DROPPING);
 
     record Book(int opened) implements Batches.Small, TableProfile.FewEntities {}
 
@@ -108,6 +109,25 @@ final class SchemaScenariosTest {
         group.deploy(HALVES, group.nodes());
         group.ask(REBUILD);
         assertAllAnswer(0, 2, 4, 6, 8);
+    }
+
+    @Test
+    void aChangedFunctionIsFoundWithoutAReadOrAWrite() {
+        SimNode changed = group.follower();
+        group.deploy(HALVES, List.of(changed));
+        group.pass(5);
+
+        assertRefuses(List.of(group.leader()), "did not match its rows on " + changed.name());
+    }
+
+    @Test
+    void aMemberRefusesAnIndexWhoseEntriesAreRightButIncomplete() {
+        List<SimNode> changed = List.of(group.follower());
+        group.withholdsReports = true;
+        group.deploy(EVERY, changed);
+        group.pass(3);
+
+        assertRefuses(changed, "is not built correctly");
     }
 
     @Test
