@@ -455,6 +455,21 @@ public class GroupCodec implements Codec {
     }
 
     @Override
+    public Set<String> plainFingerprints() {
+        return typeParts.plainFingerprints();
+    }
+
+    @Override
+    public Set<String> partsOfState(Object state) {
+        EncodedState encoded = encodeState(state, Long.MAX_VALUE);
+        Set<String> needed = encoded.serializer() == CborSerializer.IDENTIFIER
+                ? Manifests.needed(typeOf(encoded.manifest()))
+                : new HashSet<>();
+        typeParts.collect(state, needed);
+        return needed;
+    }
+
+    @Override
     public boolean mayDropFieldsOf(String fingerprint) {
         return droppable.contains(fingerprint);
     }

@@ -15,7 +15,6 @@ import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.internal.StoredRelations;
-import io.murmuration.machine.internal.TypeHistory;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -43,6 +42,7 @@ final class TypeParts {
     private final Map<Class<?>, String> prefixes = new HashMap<>();
 
     private final Map<Class<?>, String> fingerprints = new HashMap<>();
+    private final Set<String> plain = new HashSet<>();
     private final Set<String> tables;
 
     /**
@@ -72,12 +72,15 @@ final class TypeParts {
             boolean visible =
                     !group.isWithinBound(type) && (type.isRecord() || type.isEnum() || dataClasses.contains(type));
             boolean family = SealedTypes.isFamily(type) && Modifier.isAbstract(type.getModifiers());
-            if (!family
-                    && (!visible
-                            || !types.contains(type)
-                            || hasJacksonAnnotations(type)
-                            || ignoresUnknown(cbor, type))) {
-                fingerprints.put(type, TypeHistory.fingerprint(prefixOf(type), shapes.fieldsOf(type, !visible)));
+            if (family) {
+                continue;
+            }
+            String fingerprint =
+                    shapes.fingerprintOf(type, prefixOf(type), !visible).text();
+            if (!visible || !types.contains(type) || hasJacksonAnnotations(type) || ignoresUnknown(cbor, type)) {
+                fingerprints.put(type, fingerprint);
+            } else {
+                plain.add(fingerprint);
             }
         }
     }
@@ -99,6 +102,10 @@ final class TypeParts {
 
     Set<String> fingerprints() {
         return Set.copyOf(fingerprints.values());
+    }
+
+    Set<String> plainFingerprints() {
+        return Set.copyOf(plain);
     }
 
     boolean hasFingerprints() {

@@ -10,8 +10,10 @@ import io.murmuration.codec.cbor.Migration;
 import io.murmuration.codec.cbor.ReachableClasses;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Codec;
+import io.murmuration.machine.internal.TypeFingerprint;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -87,12 +90,25 @@ final class TypeShapes {
     }
 
     /** The fields of a type, and optionally of the types within it. Those of a library change with its version. */
-    String fieldsOf(Class<?> type, boolean nested) {
-        return (nested ? ReachableClasses.from(factory.constructType(type)).stream() : Stream.<Class<?>>of(type))
-                .filter(each -> described.contains(each) || vendorOf(each).equals(vendorOf(type)))
-                .map(each -> shapeOf(each, true))
-                .sorted()
-                .collect(Collectors.joining("\n"));
+    TypeFingerprint fingerprintOf(Class<?> type, String prefix, boolean nested) {
+        List<String> lines = new ArrayList<>();
+        List<String> fields = new ArrayList<>();
+        Set<String> migrations = new TreeSet<>();
+        for (Class<?> each : nested ? ReachableClasses.from(factory.constructType(type)) : Set.<Class<?>>of(type)) {
+            if (described.contains(each) || vendorOf(each).equals(vendorOf(type))) {
+                String shape = shapeOf(each, true);
+                String owner = each == type ? "" : nameOf(each) + ".";
+                lines.add(shape);
+                Stream.of(shape.split(" ", -1)).skip(1).forEach(part -> fields.add(owner + part.split(":", -1)[0]));
+                String name = aliases.stored(each);
+                if (versions.containsKey(name)) {
+                    migrations.add("@" + name.hashCode() + "." + versions.get(name));
+                }
+            }
+        }
+        Collections.sort(lines);
+        migrations.removeIf(prefix::contains);
+        return TypeFingerprint.of(prefix + String.join("", migrations), String.join("\n", lines), fields);
     }
 
     private static List<String> vendorOf(Class<?> type) {

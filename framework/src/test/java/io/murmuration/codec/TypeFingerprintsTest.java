@@ -11,6 +11,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.Table;
+import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import java.util.List;
 import java.util.Optional;
@@ -61,9 +62,13 @@ final class TypeFingerprintsTest {
     private static List<String> typesIn(Set<String> names) {
         return names.stream()
                 .filter(VoterTypes::isFingerprint)
-                .map(name -> TypeHistory.typeOf(name).replace(HERE, ""))
+                .map(name -> TypeFingerprint.parse(name).type().replace(HERE, ""))
                 .sorted()
                 .toList();
+    }
+
+    private static TypeFingerprint addressOf(Codec codec) {
+        return TypeHistory.EMPTY.adopting(codec.typeFingerprints()).adopted().get(HERE + "Before$Address");
     }
 
     @Test
@@ -84,7 +89,7 @@ final class TypeFingerprintsTest {
                     .containsExactly("Note");
             assertThat(Stream.of("Note~1", "Note~2").filter(books::mayDropFieldsOf))
                     .containsExactly("Note~1");
-            assertThat(books.typeFingerprints()).as("they are stored").contains(HERE + "Note~f42a9876");
+            assertThat(books.typeFingerprints()).as("they are stored").contains(HERE + "Note~f42a9876 48cb");
 
             After.Address address = new After.Address(new After.Street("a", 1));
             Codec before = codec(system, new Before.Address(new Before.Street("a")));
@@ -92,6 +97,9 @@ final class TypeFingerprintsTest {
             assertThat(typesIn(after.partsOf(after.encode(address)))).containsExactly("Before$Address");
             assertThat(typesIn(after.types())).isEqualTo(typesIn(before.types()));
             assertThat(after.typeFingerprints()).doesNotContainAnyElementsOf(before.typeFingerprints());
+            assertThat(addressOf(after).succeeds(addressOf(before))).isTrue();
+            assertThat(typesIn(books.partsOfState(new Book(Optional.of(new Note("a")), List.of()))))
+                    .containsExactly("Note");
         }
     }
 }

@@ -42,7 +42,9 @@ final class SourceSchema {
     /** Takes the description of a shard or an export, with the cells that are known so far. */
     void add(StoredSchema stored, Cells outline) {
         SchemaCheck check = new SchemaCheck(stored, declared, application.kinds());
-        List<String> refusals = new ArrayList<>(new TypeChanges(stored, application.codec).missingMigrations());
+        TypeChanges types = new TypeChanges(stored, application.codec);
+        List<String> refusals = new ArrayList<>(types.missingMigrations());
+        refusals.addAll(types.droppedFields());
         refusals.addAll(check.refusals(outline, false));
         if (!refusals.isEmpty()) {
             throw CommandException.unusable(String.join(" ", refusals));

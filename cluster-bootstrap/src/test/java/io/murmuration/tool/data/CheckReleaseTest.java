@@ -13,6 +13,7 @@ import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.Table;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.ReplayTestKit;
 import io.murmuration.tool.data.Diaries.Page;
@@ -152,6 +153,23 @@ final class CheckReleaseTest extends DataFiles {
                     "breaking: .*turns is removed",
                     "needs a step: .*from long to int",
                     "needs a step: .*note is removed");
+        }
+    }
+
+    @Test
+    void aReleaseThatIgnoresAStoredFieldIsBreaking() throws IOException {
+        var machine = Diaries.diaries()
+                .table(Table.of("pages", SchemaMoveTest.Page.class))
+                .kind("clocks", Diaries.clocks())
+                .build();
+        String alias = Aliases.PATH + ".\"" + SchemaMoveTest.class.getName() + "\"=" + Diaries.class.getName();
+        try (Application earlier = Diaries.start(machine, next(), alias)) {
+            assertLines(
+                    earlier,
+                    filled(FIRST, 0, 7).backUp(next()),
+                    "breaking: .*Page may have fields.*accept-dropped-fields",
+                    "needs a step: .*Page changes",
+                    "safe: The index pages.text is removed");
         }
     }
 

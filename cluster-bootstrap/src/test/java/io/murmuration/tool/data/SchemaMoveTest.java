@@ -5,14 +5,18 @@ import static io.murmuration.tool.data.Diaries.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.core.model.Payload;
 import io.murmuration.data.BackupOutline;
 import io.murmuration.data.EntityDocuments;
 import io.murmuration.data.EntityQuery;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
+import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,6 +139,34 @@ final class SchemaMoveTest extends DataFiles {
                     .hasMessageContaining("the nodes' migration");
             assertThatThrownBy(() -> importAs(FIRST, export(node, current), layout(0)))
                     .hasMessageContaining("the nodes' migration");
+        }
+    }
+
+    /** The form before {@link Diaries.Page} had its text. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Page() {}
+
+    @Test
+    void aReleaseThatIgnoresAStoredFieldNeedsTheOverride() throws IOException {
+        Path backup = filled(FIRST, 0, 7).backUp(next());
+        var machine = Diaries.diaries()
+                .table(Table.of("pages", Page.class))
+                .kind("clocks", Diaries.clocks())
+                .build();
+        String alias = Aliases.PATH + ".\"" + getClass().getName() + "\"=" + Diaries.class.getName();
+        String override = TypeHistory.OVERRIDE + " = [\""
+                + schemaOf(backup)
+                        .history()
+                        .adopted()
+                        .get(Diaries.Page.class.getName())
+                        .id() + "\"]";
+        try (Application earlier = Diaries.start(machine, next(), alias);
+                Application accepting = Diaries.start(machine, next(), alias + "\n" + override)) {
+            assertThatThrownBy(() -> export(earlier, backup)).hasMessageContaining(override);
+            assertThatThrownBy(() -> move(earlier, backup, layout(2), false)).hasMessageContaining(override);
+            assertThatThrownBy(() -> importAs(earlier, export(FIRST, backup), layout(0)))
+                    .hasMessageContaining(override);
+            assertThat(export(accepting, backup)).content().contains("ann").doesNotContain("Monday");
         }
     }
 

@@ -37,6 +37,12 @@ final class PeerTypeSupport {
                 lacks.add(name);
             }
         }
+        // It may ignore the fields of a type that is plain here. The dry run compares them.
+        names.stream()
+                .filter(VoterTypes::isFingerprint)
+                .map(VoterTypes::listingOf)
+                .filter(listing -> own.contains(listing) && !names.contains(listing))
+                .forEach(lacks::add);
         if (lacks.isEmpty()) {
             lacking.remove(peer);
         } else {

@@ -12,8 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +42,7 @@ final class Rollout {
     private long retryAt = Deadline.NEVER;
     private int attempts;
 
-    private record Release(String id, String yieldsTo, Set<String> fingerprints) {}
+    private record Release(String id, String yieldsTo, Set<String> names) {}
 
     Rollout(
             LogState state,
@@ -64,12 +62,7 @@ final class Rollout {
     }
 
     void announced(Peer from, CapabilityAnnouncement announcement) {
-        Release next = new Release(
-                announcement.release(),
-                announcement.yieldsTo(),
-                announcement.names().stream()
-                        .filter(VoterTypes::isFingerprint)
-                        .collect(Collectors.toCollection(TreeSet::new)));
+        Release next = new Release(announcement.release(), announcement.yieldsTo(), Set.copyOf(announcement.names()));
         if (!next.equals(releases.put(from, next))) {
             heldSince = Deadline.NEVER;
         }
@@ -105,7 +98,7 @@ final class Rollout {
             return VoterTypes.EQUAL;
         }
         // Without a responsive quorum, an entry can commit only when a silent voter returns.
-        boolean allCount = now - electedAt < timeout
+        boolean allCount = now - electedAt < LearnerCatchUp.READY_TIMEOUTS * timeout
                 || !Quorum.reached(members, peer -> peer.equals(state.self()) || replication.answers(peer, now));
         List<Peer> others = members.everyone()
                 .filter(peer -> members.votes(peer) && !peer.equals(state.self()))
@@ -122,7 +115,7 @@ final class Rollout {
                         .map(peer -> describe(peer, running))
                         .toList(),
                 others.stream().filter(peer -> !running.contains(peer)).toList(),
-                now - electedAt < timeout && !releases.keySet().containsAll(others),
+                !releases.keySet().containsAll(running),
                 heldSince == Deadline.NEVER || now - heldSince < HOLD_TIMEOUTS * timeout);
     }
 
@@ -144,7 +137,7 @@ final class Rollout {
                 || running.stream()
                         .map(releases::get)
                         .anyMatch(other -> other != null && other.id().equals(release.yieldsTo()));
-        return new VoterTypes.Voter(voter.node(), types.lackedBy(voter), release.fingerprints(), yields);
+        return new VoterTypes.Voter(voter.node(), types.lackedBy(voter), release.names(), yields);
     }
 
     /** The successors take turns, because Election refuses one that is shutting down or behind. */

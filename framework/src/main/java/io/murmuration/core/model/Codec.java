@@ -363,7 +363,7 @@ public interface Codec {
      * Describes the stored types of entities whose parts cannot be compared, because a serializer or annotations decide
      * what is written. {@link #types} and {@link #partsOf} include them.
      *
-     * @return for each such type its name, a tilde and a hash of its fields
+     * @return for each such type its name, a tilde and hashes of its fields
      * @since 0.5.0
      */
     default Set<String> typeFingerprints() {
@@ -373,12 +373,33 @@ public interface Codec {
     /**
      * Returns whether the operator allows this release to overwrite the values of a newer one.
      *
-     * @param fingerprint one of that release's {@link #typeFingerprints}
+     * @param fingerprint the id of one of that release's {@link #typeFingerprints}
      * @return true if the fields that only that release knows may be lost
      * @since 0.5.0
      */
     default boolean mayDropFieldsOf(String fingerprint) {
         return false;
+    }
+
+    /**
+     * Describes the other stored types of entities, whose fields another release may yet ignore.
+     *
+     * @return fingerprints like {@link #typeFingerprints}, which are stored but not announced
+     * @since 0.5.0
+     */
+    default Set<String> plainFingerprints() {
+        return Set.of();
+    }
+
+    /**
+     * Like {@link #partsOf}, for a state.
+     *
+     * @param state a state without a table of entities
+     * @return the names that a member needs to read it
+     * @since 0.5.0
+     */
+    default Set<String> partsOfState(Object state) {
+        return Set.of();
     }
 
     /** Thrown when a value cannot be encoded or decoded. */

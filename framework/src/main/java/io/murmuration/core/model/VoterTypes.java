@@ -8,7 +8,7 @@ import java.util.Set;
  *
  * @param differing the responsive voters that lack any of its types
  * @param silent the voters that count as stopped
- * @param incomplete whether a voter may still announce its types to this new leader
+ * @param incomplete whether a voter that counts as running has yet to announce its types to this leader
  * @param mayDefer whether commands may wait for a leadership transfer. Otherwise they are refused
  */
 public record VoterTypes(List<Voter> differing, List<Peer> silent, boolean incomplete, boolean mayDefer) {
@@ -21,12 +21,17 @@ public record VoterTypes(List<Voter> differing, List<Peer> silent, boolean incom
         return name.indexOf('~') >= 0;
     }
 
+    /** The name with which a release lists the parts of a fingerprint's type. No value uses it. */
+    public static String listingOf(String fingerprint) {
+        return fingerprint.substring(0, fingerprint.lastIndexOf('~')) + Codec.PART_SEPARATOR;
+    }
+
     /**
      * A voter with another release.
      *
      * @param lacks names from the leader's {@link Codec#types} and {@link Codec#typeParts}
-     * @param fingerprints its own {@link Codec#typeFingerprints}
+     * @param names all that it has announced
      * @param yields whether its own results have been unreadable for a release that still runs
      */
-    public record Voter(String node, Set<String> lacks, Set<String> fingerprints, boolean yields) {}
+    public record Voter(String node, Set<String> lacks, Set<String> names, boolean yields) {}
 }

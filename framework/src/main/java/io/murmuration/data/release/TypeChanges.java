@@ -7,6 +7,7 @@ import static io.murmuration.data.release.Verdict.STEP;
 import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeHistory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,17 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
                 .toList();
     }
 
+    /** Names the types whose stored fields this release could drop without the operator's consent. */
+    public List<String> droppedFields() {
+        Set<String> own = codec.typeFingerprints();
+        return stored.history().standingOf(TypeHistory.EMPTY.adopting(own), own).superseded().values().stream()
+                .filter(form -> !codec.mayDropFieldsOf(form.id()))
+                .map(form -> "Stored values of " + form.name() + " may have fields that this release would drop."
+                        + " Use a release that has them. To accept the loss, put " + TypeHistory.OVERRIDE + " = [\""
+                        + form.id() + "\"] into an application.conf on the class path.")
+                .toList();
+    }
+
     private boolean lacksMigration(String type) {
         return versionAfter(type) < versionBefore(type)
                 && codec.typeShapes().containsKey(type)
@@ -67,6 +79,7 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
 
     void addTo(ReleaseReport report) {
         Set<String> migrated = compareMigrations(report);
+        droppedFields().forEach(why -> report.add(BREAKING, why));
         if (stored.shapes().isEmpty()) {
             report.skipped("The stored schema lists no types, because there are too many. Only values were checked.");
             return;

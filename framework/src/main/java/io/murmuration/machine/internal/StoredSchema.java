@@ -2,6 +2,7 @@ package io.murmuration.machine.internal;
 
 import io.murmuration.machine.internal.CellKeys.Space;
 import io.murmuration.machine.internal.Cells.Cell;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param feed the feed's type and retention, or empty
  * @param dropped the relations whose data was deleted on purpose. Their names cannot be used again
  * @param imported whether a tool has written the data from its current form, and no node has served it yet
- * @param history the fingerprints of the types that are not written by their fields alone
+ * @param history the fields that stored values may have, whichever release has written the rest of the description
  */
 public record StoredSchema(
         Map<String, Part> relations,
@@ -74,7 +75,7 @@ public record StoredSchema(
         Map<String, String> shapes = new TreeMap<>();
         Map<String, Integer> migrations = new TreeMap<>();
         Set<String> dropped = new TreeSet<>();
-        Map<String, List<String>> hashes = new TreeMap<>();
+        List<String> fingerprints = new ArrayList<>();
         String feed = "";
         boolean imported = false;
         for (String line : lines.subList(1, lines.size())) {
@@ -85,15 +86,15 @@ public record StoredSchema(
                             fields.get(1), new Part(fields.get(2), fields.get(3), fields.subList(4, fields.size())));
                 case "type/3" -> shapes.put(fields.get(1), fields.get(2));
                 case "migration/3" -> migrations.put(fields.get(1), Integer.parseInt(fields.get(2)));
-                case "fingerprints/3" ->
-                    hashes.put(fields.get(1), List.of(fields.get(2).split(" ", -1)));
+                case "fingerprint/2" -> fingerprints.add(fields.get(1));
                 case "dropped/2" -> dropped.add(fields.get(1));
                 case "feed/2" -> feed = fields.get(1);
                 case "imported/1" -> imported = true;
                 default -> throw new IllegalArgumentException("The stored schema has a malformed line: " + line);
             }
         }
-        return new StoredSchema(relations, shapes, migrations, feed, dropped, imported, new TypeHistory(hashes));
+        return new StoredSchema(
+                relations, shapes, migrations, feed, dropped, imported, TypeHistory.EMPTY.adopting(fingerprints));
     }
 
     /** The stored form. */
@@ -105,7 +106,7 @@ public record StoredSchema(
         });
         shapes.forEach((name, shape) -> line(text, "type", name, shape));
         migrations.forEach((name, version) -> line(text, "migration", name, version.toString()));
-        history.hashes().forEach((type, hashes) -> line(text, "fingerprints", type, String.join(" ", hashes)));
+        history.adopted().values().forEach(each -> line(text, "fingerprint", each.text()));
         dropped.forEach(name -> line(text, "dropped", name));
         line(text, "feed", feed);
         return imported ? text + "\nimported" : text.toString();

@@ -2,18 +2,20 @@ package io.murmuration.machine.internal;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The forms in which a group may have written the types whose parts members cannot compare. A fingerprint is the name
- * of a type, a tilde and a hash. Only this history tells which of two is the newer one. Immutable.
+ * The fields that a group's values may have. A group need not have seen every release, so the fields decide which of
+ * two forms is the newer one. Each migration version of a type has its own entry. Immutable.
  *
- * @param hashes those of each type, the newest last
+ * @param adopted the last adopted fingerprint, by {@link TypeFingerprint#type}
  */
-public record TypeHistory(Map<String, List<String>> hashes) {
+public record TypeHistory(Map<String, TypeFingerprint> adopted) {
 
     /** A history without types. */
     public static final TypeHistory EMPTY = new TypeHistory(Map.of());
@@ -21,69 +23,56 @@ public record TypeHistory(Map<String, List<String>> hashes) {
     /** Stands for all types of a release. It is adopted when no running voter lacks any of them. */
     public static final String RELEASE = "*";
 
-    /** The setting that lets a release return to an earlier form. */
+    /** The setting that lets a release drop fields. */
     public static final String OVERRIDE = "murmuration.accept-dropped-fields";
-
-    private static final char SEPARATOR = '~';
-
-    /** Replay depends on it: never change it. */
-    private static final int HASHES_MAX = 16;
 
     /** Sorts the types. */
     public TypeHistory {
-        hashes = new TreeMap<>(hashes);
-    }
-
-    /** The fingerprint of a type with these fields. */
-    public static String fingerprint(String type, String fields) {
-        return type + SEPARATOR + Integer.toHexString(fields.hashCode());
-    }
-
-    /** The type that a fingerprint describes. */
-    public static String typeOf(String fingerprint) {
-        return fingerprint.substring(0, fingerprint.lastIndexOf(SEPARATOR));
-    }
-
-    private static String hashOf(String fingerprint) {
-        return fingerprint.substring(fingerprint.lastIndexOf(SEPARATOR) + 1);
+        adopted = new TreeMap<>(adopted);
     }
 
     /**
-     * The fingerprints of a release that are not the newest of their types.
+     * The fingerprints of a release that are not the adopted ones.
      *
-     * @param unknown those that the group has yet to adopt
-     * @param superseded the earlier ones, each with the newest
+     * @param unknown those that the group can adopt without a loss
+     * @param superseded those that would drop a field, each with the adopted one
      */
-    public record Standing(List<String> unknown, Map<String, String> superseded) {}
+    public record Standing(List<TypeFingerprint> unknown, Map<TypeFingerprint, TypeFingerprint> superseded) {
 
-    /** Compares a release with this history. A return to an earlier {@link #RELEASE} is a rollout like any other. */
-    public Standing standingOf(TypeHistory release) {
-        List<String> unknown = new ArrayList<>();
-        Map<String, String> superseded = new TreeMap<>();
-        release.hashes.forEach((type, own) -> {
-            List<String> known = hashes.getOrDefault(type, List.of());
-            int position = known.indexOf(own.get(0));
-            boolean earlier = position < known.size() - 1;
-            if (position < 0 || (earlier && type.equals(RELEASE))) {
-                unknown.add(type + SEPARATOR + own.get(0));
-            } else if (earlier) {
-                superseded.put(type + SEPARATOR + own.get(0), type + SEPARATOR + known.get(known.size() - 1));
+        /** Both kinds. */
+        public Stream<TypeFingerprint> unadopted() {
+            return Stream.concat(unknown.stream(), superseded.keySet().stream());
+        }
+
+        /** Whether all running voters have had the release's types. */
+        public boolean isReleaseAdopted() {
+            return unknown.stream().noneMatch(each -> each.type().equals(RELEASE));
+        }
+    }
+
+    /**
+     * Compares a release with this history.
+     *
+     * @param lenient the fingerprints of its types that may ignore an unknown field. The others fail to read it
+     */
+    public Standing standingOf(TypeHistory release, Set<String> lenient) {
+        List<TypeFingerprint> unknown = new ArrayList<>();
+        Map<TypeFingerprint, TypeFingerprint> superseded = new LinkedHashMap<>();
+        release.adopted.forEach((type, own) -> {
+            TypeFingerprint stored = adopted.get(type);
+            if (stored != null && !own.keeps(stored) && lenient.contains(own.text())) {
+                superseded.put(own, stored);
+            } else if (!own.equals(stored)) {
+                unknown.add(own);
             }
         });
         return new Standing(unknown, superseded);
     }
 
-    /** Makes these the newest. Those after an earlier one are forgotten, so they are new if they are deployed again. */
+    /** Replaces the entries of these fingerprints' types. */
     public TypeHistory adopting(Collection<String> fingerprints) {
-        Map<String, List<String>> next = new TreeMap<>(hashes);
-        for (String each : fingerprints) {
-            List<String> known = Stream.concat(
-                            next.getOrDefault(typeOf(each), List.of()).stream()
-                                    .takeWhile(hash -> !hash.equals(hashOf(each))),
-                            Stream.of(hashOf(each)))
-                    .toList();
-            next.put(typeOf(each), known.subList(Math.max(0, known.size() - HASHES_MAX), known.size()));
-        }
+        Map<String, TypeFingerprint> next = new TreeMap<>(adopted);
+        fingerprints.stream().map(TypeFingerprint::parse).forEach(each -> next.put(each.type(), each));
         return new TypeHistory(next);
     }
 }

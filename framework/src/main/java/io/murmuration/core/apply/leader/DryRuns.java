@@ -227,18 +227,18 @@ final class DryRuns {
                 && (count == 0 || !speculative.needsFreshCopy())
                 && (count == 0 || hasRoom())) {
             Entry entry = next.entries().get(count++);
-            if (entry.payload() instanceof Payload.SchemaChanged asked) {
-                Payload logged = speculative.advanceSchema(entry, asked);
-                replaced.put(entry.index(), logged);
-                resultBytes += logged.size();
-                if (count < next.entries().size()
-                        && speculative.requiredBefore(next.entries().get(count)) != null) {
-                    break;
-                }
-                continue;
-            }
             SpeculativeState.Decision decision;
             try {
+                if (entry.payload() instanceof Payload.SchemaChanged asked) {
+                    Payload logged = speculative.advanceSchema(entry, asked, releases);
+                    replaced.put(entry.index(), logged);
+                    resultBytes += logged.size();
+                    if (count < next.entries().size()
+                            && speculative.requiredBefore(next.entries().get(count)) != null) {
+                        break;
+                    }
+                    continue;
+                }
                 decision = speculative.advance(entry, keyBytesMax, releases);
             } catch (ReleaseGuard.Postponed postponed) {
                 dropIfModified(speculative);

@@ -186,7 +186,7 @@ public final class LeaderTasks {
         if (relations != null) {
             request.voters().silent().forEach(relations::forget);
         }
-        dryRuns.requested(withheld.withoutReporters(request));
+        dryRuns.requested(withheld.withoutReporters(request, state));
     }
 
     /** The job of {@link LeaderPort#copy} has ended. Returns the Machine's effects, because folding resumes. */

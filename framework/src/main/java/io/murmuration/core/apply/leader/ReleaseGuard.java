@@ -4,6 +4,7 @@ import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.result.ResultWriter;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.DryRun;
@@ -16,10 +17,10 @@ import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.internal.IndexNotReady;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.internal.TypeHistory.Standing;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -86,18 +87,24 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
 
     /** Records the forms that this release may write from now on, before its first result in them. */
     private void adopt(Standing types) {
-        if (!types.unknown().isEmpty()) {
-            awaitAnnouncements();
-        }
-        List<String> adopted = new ArrayList<>(types.unknown());
-        adopted.removeIf(own -> voters().stream()
-                .anyMatch(voter ->
-                        voter.lacks().contains(own) || TypeHistory.typeOf(own).equals(TypeHistory.RELEASE)));
-        types.superseded().forEach((own, newest) -> {
-            if (state.blueprint().codec().mayDropFieldsOf(newest)) {
-                adopted.add(own);
+        List<TypeFingerprint> accepted = new ArrayList<>();
+        types.superseded().forEach((own, stored) -> {
+            if (state.blueprint().codec().mayDropFieldsOf(stored.id())) {
+                accepted.add(own);
             }
         });
+        if (!types.unknown().isEmpty() || !accepted.isEmpty()) {
+            awaitAnnouncements();
+        }
+        // A voter that still has a dropped field may need it.
+        accepted.removeIf(
+                own -> voters().stream().anyMatch(voter -> voter.lacks().contains(own.text())));
+        List<String> adopted = Stream.concat(
+                        accepted.stream(),
+                        types.unknown().stream()
+                                .filter(own -> voters().stream().allMatch(voter -> new VoterForms(voter).reads(own))))
+                .map(TypeFingerprint::text)
+                .toList();
         if (!adopted.isEmpty() && request.mayPrepend()) {
             throw new Postponed(request.after(new Payload.SchemaChanged(
                     new SchemaChange(SchemaChange.Step.ADOPT, "", String.join("\n", adopted)).text())));
@@ -108,15 +115,16 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
         RowTable before = Objects.requireNonNull(state.table());
         Set<String> replaced = partsOf(valuesIn(change.valueEdits().map(edit -> before.valueOf(edit.key()))));
         for (var each : types.superseded().entrySet()) {
-            if (replaced.contains(each.getKey()) || ofTimer.contains(each.getKey())) {
+            TypeFingerprint own = each.getKey();
+            if (replaced.contains(own.text()) || ofTimer.contains(own.text())) {
                 awaitAnnouncements();
-                deferTo(voter -> voter.fingerprints().contains(each.getValue()));
+                deferTo(voter -> new VoterForms(voter).keeps(each.getValue()));
                 return refusal(
-                        each.getKey(),
-                        "A newer release has changed the fields of " + TypeHistory.typeOf(each.getKey())
-                                + ", and the leader's release could drop some."
-                                + " Deploy the newer release again. To accept the loss,"
-                                + " restart all nodes with " + TypeHistory.OVERRIDE + " = [\"" + each.getValue()
+                        own.id(),
+                        "Stored values of " + own.name() + " may have fields that the leader's release would drop."
+                                + " Deploy a release that has them. To accept the loss,"
+                                + " restart all nodes with " + TypeHistory.OVERRIDE + " = [\""
+                                + each.getValue().id()
                                 + "\"].");
             }
         }
@@ -126,23 +134,39 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
     private @Nullable Refusal checkWritten(Change change, Set<String> ofTimer, Standing types) {
         Set<String> used = partsOf(Stream.concat(
                 valuesIn(change.valueEdits().map(edit -> Objects.requireNonNull(edit.value()))), change.messages()));
+        used.addAll(partsOfWrappers(change));
         // Once a form is adopted, a voter with another one is newer, or refuses to overwrite it.
-        used.removeIf(name -> VoterTypes.isFingerprint(name) && !types.unknown().contains(name));
+        used.removeIf(name -> VoterTypes.isFingerprint(name)
+                && types.unadopted().noneMatch(own -> own.text().equals(name)));
         deferTo(voter -> !voter.yields()
-                && !Collections.disjoint(voter.lacks(), used)
+                && new VoterForms(voter).missing(used, types).findAny().isPresent()
                 && ofTimer.stream().filter(voter.lacks()::contains).allMatch(VoterTypes::isFingerprint));
         for (Voter voter : voters()) {
-            for (String name : voter.lacks()) {
-                if (used.contains(name)) {
+            VoterForms forms = new VoterForms(voter);
+            for (String name : forms.missing(used, types).toList()) {
+                if (!forms.succeeds(name)) {
+                    String shown = VoterTypes.isFingerprint(name)
+                            ? TypeFingerprint.parse(name).id()
+                            : name;
                     return refusal(
-                            name,
-                            "The command's result uses " + name + ", which the release on " + voter.node()
+                            shown,
+                            "The command's result uses " + shown + ", which the release on " + voter.node()
                                     + " lacks, and no leadership transfer has helped."
                                     + " Finish the rollout, or stop that node.");
                 }
             }
         }
         return null;
+    }
+
+    /** Every member decodes them, with the leader's initial entity inside. */
+    private Set<String> partsOfWrappers(Change change) {
+        Object whole = ResultWriter.wholeWrappers(state.state(), change);
+        try {
+            return whole == null ? Set.of() : state.blueprint().codec().partsOfState(whole);
+        } catch (Codec.CodecException unwritable) {
+            return Set.of(); // The ResultWriter refuses the command.
+        }
     }
 
     private static Refusal refusal(String name, String why) {

@@ -110,11 +110,11 @@ final class SpeculativeState {
                     ? null
                     : new Payload.SchemaChanged(schema.description().text());
         }
-        return step != Step.UPGRADE && upgrades.isDue(next) ? Upgrades.UPGRADE : null;
+        return step != Step.UPGRADE && step != Step.ADOPT && upgrades.isDue(next) ? Upgrades.UPGRADE : null;
     }
 
     /** Applies a change of the schema or what replaces it, and returns what to log. */
-    Payload advanceSchema(Entry entry, Payload.SchemaChanged asked) {
+    Payload advanceSchema(Entry entry, Payload.SchemaChanged asked, ReleaseGuard releases) {
         ResultWriter.Written written = null;
         SchemaChange change = SchemaChange.parse(asked.change());
         String blocked = change.step() == Step.BUILD ? admission.checkBuild(change, entry.index()) : null;
@@ -128,7 +128,7 @@ final class SpeculativeState {
             // A machine version may have been activated while it was queued.
             change = Objects.requireNonNull(state.schema()).description();
         } else if (change.step() == Step.UPGRADE) {
-            Upgrades.Attempt attempt = upgrades.attempt(PreparedEntry.of(entry, state), port);
+            Upgrades.Attempt attempt = upgrades.attempt(PreparedEntry.of(entry, state), releases, port);
             change = attempt.change();
             written = attempt.result();
         }

@@ -71,7 +71,7 @@ final class Upgrades {
     }
 
     /** The limits of the backlog and of memory do not apply, because no command could run to end them. */
-    Attempt attempt(PreparedEntry next, LeaderPort port) {
+    Attempt attempt(PreparedEntry next, ReleaseGuard releases, LeaderPort port) {
         PendingUpgrade pending = pending();
         Blueprint<?> blueprint = state.blueprint();
         int to = state.managed().version;
@@ -86,7 +86,9 @@ final class Upgrades {
                             blueprint.codec(),
                             pending.from(),
                             to);
-            return command == null ? new Attempt(new SchemaChange(Step.UPGRADE, ""), null) : fold(next, command);
+            return command == null
+                    ? new Attempt(new SchemaChange(Step.UPGRADE, ""), null)
+                    : fold(next, command, releases);
         } catch (FoldFailed failure) {
             String why = "The upgrade to machine version " + to + " has failed: "
                     + Printable.of(
@@ -103,12 +105,15 @@ final class Upgrades {
      * A command with an invalid key, or one that waits for an index, becomes a timer that the leader sets aside or
      * parks.
      */
-    private Attempt fold(PreparedEntry next, Encoded command) {
+    private Attempt fold(PreparedEntry next, Encoded command, ReleaseGuard releases) {
         SchemaChange done = new SchemaChange(Step.UPGRADE, "");
         try {
             Change change = state.evaluator().evaluate(next, command);
             if (!InvalidKeys.isRefusal(change.fold().result())) {
-                return new Attempt(done, results.write(next, change));
+                Refusal refusal = releases.check(next, change);
+                return refusal == null
+                        ? new Attempt(done, results.write(next, change))
+                        : new Attempt(new SchemaChange(Step.UPGRADE_FAILED, "", refusal.why()), null);
             }
         } catch (FoldFailed failure) {
             if (!(failure.getCause() instanceof EntityRefused refused)) {

@@ -1,14 +1,17 @@
 package io.murmuration.core.apply.leader;
 
+import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.MachineRpc;
+import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.spi.EntityRefused;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -38,15 +41,29 @@ final class WithheldEntities {
         }
     }
 
-    /** A voter that already holds entities which it cannot read must neither lead nor hold up the other entities. */
-    DryRun withoutReporters(DryRun request) {
-        if (reports.isEmpty()) {
+    /**
+     * A voter that returns after a rollout, and holds entities which it cannot read, must neither lead nor hold up the
+     * other entities. During a rollout, or if the group needs it for a quorum, it is protected like any other.
+     */
+    DryRun withoutReporters(DryRun request, AppliedState<?> state) {
+        if (reports.isEmpty()
+                || !state.logsResults()
+                || !Objects.requireNonNull(state.schema()).types().isReleaseAdopted()) {
             return request;
         }
         VoterTypes all = request.voters();
         List<VoterTypes.Voter> others = all.differing().stream()
                 .filter(voter -> !reports.containsKey(voter.node()))
                 .toList();
+        List<String> excluded = all.differing().stream()
+                .map(VoterTypes.Voter::node)
+                .filter(reports::containsKey)
+                .toList();
+        if (!Quorum.reached(
+                state.members(),
+                peer -> !excluded.contains(peer.node()) && !all.silent().contains(peer))) {
+            return request;
+        }
         return new DryRun(
                 request.number(),
                 request.entries(),

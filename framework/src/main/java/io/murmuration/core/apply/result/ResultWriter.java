@@ -203,22 +203,31 @@ public final class ResultWriter {
     }
 
     private void writeWrappers(RowOutput out, Change change) {
-        if (!(change.state() instanceof StateWrapper<?> after && state.state() instanceof StateWrapper<?> before)) {
-            return;
+        Object whole = wholeWrappers(state.state(), change);
+        if (whole != null) {
+            writeWhole(out, whole);
         }
-        if (after instanceof LoggedWrapper own && before instanceof LoggedWrapper earlier) {
-            Object content = Objects.requireNonNull(after.content());
-            if (!haveEqualWrappers(Objects.requireNonNull(before.content()), content)) {
-                // Its own part changes in one way only, whatever it wraps.
-                writeWhole(out, withContent(before, content));
-            }
+        if (change.state() instanceof LoggedWrapper own && state.state() instanceof LoggedWrapper earlier) {
             byte[] operations = own.changeFrom(earlier, change.fold().command());
             if (operations.length > 0) {
                 out.number(Operations.WRAPPER_CHANGE).bytes(operations);
             }
-        } else if (!haveEqualWrappers(before, after)) {
-            writeWhole(out, after);
         }
+    }
+
+    /** The wrappers around the initial entity, if the result of a change to a state holds them, or null. */
+    public static @Nullable Object wholeWrappers(Object state, Change change) {
+        if (!(change.state() instanceof StateWrapper<?> after && state instanceof StateWrapper<?> before)) {
+            return null;
+        }
+        if (after instanceof LoggedWrapper && before instanceof LoggedWrapper) {
+            Object content = Objects.requireNonNull(after.content());
+            // Its own part changes in one way only, whatever it wraps.
+            return haveEqualWrappers(Objects.requireNonNull(before.content()), content)
+                    ? null
+                    : EntityState.withoutTable(withContent(before, content));
+        }
+        return haveEqualWrappers(before, after) ? null : EntityState.withoutTable(after);
     }
 
     @SuppressWarnings("unchecked") // it is the content of the same wrapper after a fold
@@ -227,7 +236,7 @@ public final class ResultWriter {
     }
 
     private void writeWhole(RowOutput out, Object wrappers) {
-        EncodedState whole = codec.encodeState(EntityState.withoutTable(wrappers), Payload.Evaluated.RESULT_BYTES_MAX);
+        EncodedState whole = codec.encodeState(wrappers, Payload.Evaluated.RESULT_BYTES_MAX);
         out.number(Operations.WRAPPERS)
                 .encoded(new Encoded(
                         whole.serializer(), whole.manifest(), whole.bytes().joined()));

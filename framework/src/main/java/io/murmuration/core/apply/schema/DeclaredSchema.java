@@ -5,6 +5,7 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityState;
 import java.nio.charset.StandardCharsets;
@@ -43,11 +44,16 @@ public final class DeclaredSchema {
 
     private static List<String> fingerprints(Kinds kinds, Codec codec) {
         List<String> all = new ArrayList<>(codec.typeFingerprints());
+        if (fits(codec.plainFingerprints())) {
+            all.addAll(codec.plainFingerprints());
+        }
         if (!codec.typeShapes().isEmpty()) {
-            all.add(TypeHistory.fingerprint(
-                    TypeHistory.RELEASE,
-                    kinds.relations() + " " + new TreeMap<>(codec.typeShapes())
-                            + new TreeMap<>(codec.migrationVersions())));
+            all.add(TypeFingerprint.of(
+                            TypeHistory.RELEASE,
+                            kinds.relations() + " " + new TreeMap<>(codec.typeShapes())
+                                    + new TreeMap<>(codec.migrationVersions()),
+                            List.of())
+                    .text());
         }
         return all;
     }
@@ -66,7 +72,7 @@ public final class DeclaredSchema {
         return "#" + Integer.toHexString(shape.hashCode());
     }
 
-    private static boolean fits(Map<String, String> shapes) {
-        return shapes.toString().getBytes(StandardCharsets.UTF_8).length <= SHAPES_BYTES_MAX;
+    private static boolean fits(Object items) {
+        return items.toString().getBytes(StandardCharsets.UTF_8).length <= SHAPES_BYTES_MAX;
     }
 }

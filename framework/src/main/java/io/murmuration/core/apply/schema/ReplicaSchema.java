@@ -249,7 +249,7 @@ public final class ReplicaSchema {
                     stored,
                     stored && check.next().text().equals(check.stored().text()),
                     PendingUpgrade.in(store.table()),
-                    check.stored().history().standingOf(check.declared().history()),
+                    check.stored().history().standingOf(check.declared().history(), codec.typeFingerprints()),
                     check.declared().indices(),
                     dropping,
                     check.stored().dropped(),

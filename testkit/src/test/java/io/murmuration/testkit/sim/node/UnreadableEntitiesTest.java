@@ -56,6 +56,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
@@ -283,20 +285,23 @@ final class UnreadableEntitiesTest {
         assertThat(leader.refuses("k0")).isFalse();
     }
 
-    @Test
-    void aVoterWithUnreadableEntitiesHoldsUpNoOthers() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aVoterWithUnreadableEntitiesHoldsUpNoOthersUnlessTheQuorumNeedsIt(boolean needed) {
+        Peer third = new Peer("n3", ID);
+        members = Members.voting(List.of(LEADER, FOLLOWER, third)).withFeatureLevel(FeatureLevel.LATEST);
         Image<?> image = image(1, key -> true);
         Member leader = leader(image);
         leader.describe();
         var lacking = new VoterTypes.Voter("n2", Set.of(Value.class.getName()), Set.of(), false);
-        voters = new VoterTypes(List.of(lacking), List.of(), false, false);
+        voters = new VoterTypes(List.of(lacking), needed ? List.of(third) : List.of(), false, false);
         assertThat(leader.refuses("k1")).isTrue();
 
         follower(STRICT, image);
         pass(100);
 
         assertThat(leader.refuses("k0")).isTrue();
-        assertThat(leader.refuses("k1")).isFalse();
+        assertThat(leader.refuses("k1")).isEqualTo(needed);
     }
 
     @Test

@@ -9,9 +9,11 @@ import io.murmuration.core.model.ElectionRpc;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.StateWrapper;
 import io.murmuration.testkit.sim.check.QuiescenceChecker;
 import io.murmuration.testkit.sim.check.RaftChecker;
 import io.murmuration.testkit.sim.engine.EngineGroup;
@@ -32,6 +34,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +48,12 @@ final class MixedReleases extends EngineGroup {
 
     /** The node whose announcements take almost an election timeout, or null. */
     SimNode slow;
+
+    /** Which messages from the Log of the third node are lost. */
+    Predicate<Object> lostFromThird = message -> false;
+
+    /** Whether the third node reports an unreadable entity. */
+    boolean thirdReports;
 
     /** Whether no leadership transfer succeeds. */
     boolean losesCampaigns;
@@ -60,7 +69,12 @@ final class MixedReleases extends EngineGroup {
     }
 
     /** The fingerprint is that of all {@link Typed} values. */
-    record Release(StateMachine<?> machine, Set<String> types, String fingerprint, boolean dropsFields) {}
+    record Release(StateMachine<?> machine, Set<String> types, String fingerprint, boolean dropsFields) {
+        /** Whether it announces parts instead of its fingerprint. */
+        boolean isPlain() {
+            return types.stream().anyMatch(name -> name.endsWith("#"));
+        }
+    }
 
     private record ReleaseCodec(Codec shared, Release release) implements Codec {
         @Override
@@ -75,7 +89,7 @@ final class MixedReleases extends EngineGroup {
 
         @Override
         public Set<String> types() {
-            return Stream.concat(release.types().stream(), Stream.of(release.fingerprint()))
+            return Stream.concat(release.types().stream(), typeFingerprints().stream())
                     .collect(Collectors.toSet());
         }
 
@@ -86,7 +100,17 @@ final class MixedReleases extends EngineGroup {
 
         @Override
         public Set<String> typeFingerprints() {
-            return Set.of(release.fingerprint());
+            return release.isPlain() ? Set.of() : Set.of(release.fingerprint());
+        }
+
+        @Override
+        public Set<String> plainFingerprints() {
+            return release.isPlain() ? Set.of(release.fingerprint()) : Set.of();
+        }
+
+        @Override
+        public Set<String> partsOfState(Object state) {
+            return partsOf(encode(((StateWrapper<?>) state).content()));
         }
 
         @Override
@@ -176,6 +200,18 @@ final class MixedReleases extends EngineGroup {
 
     @Override
     public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
+        if (node.name().equals("n3") && from == ActorKind.LOG) {
+            if (lostFromThird.test(message.body())) {
+                return;
+            } else if (thirdReports) {
+                super.transmit(
+                        node,
+                        ActorKind.MACHINE,
+                        other,
+                        ActorKind.MACHINE,
+                        new Wire(message.group(), message.from(), new MachineRpc.CannotRead(List.of("other"))));
+            }
+        }
         if (node.equals(slow) && message.body() instanceof LogRpc.TypesKnown) {
             engine.later(T.toNanos() * 9 / 10, "", () -> super.transmit(node, from, other, to, message));
         } else if (!losesCampaigns || !(message.body() instanceof ElectionRpc.CampaignNow)) {

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -10,6 +11,8 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.Table;
+import io.murmuration.machine.internal.TypeFingerprint;
+import io.murmuration.machine.spi.StateWrapper;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.scenario.MixedReleases.Release;
@@ -22,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollouts and rollbacks of releases whose results differ in their types. */
 final class RollingDeploymentTest {
@@ -214,10 +218,139 @@ final class RollingDeploymentTest {
         assertThat(countOn(third)).isEqualTo(new Count(1, BASE));
     }
 
+    private static Release withFields(String type, String... fields) {
+        return release(
+                BASE,
+                Place.ENTITY,
+                TypeFingerprint.of(type, String.join(" ", fields), List.of(fields))
+                        .text());
+    }
+
+    @Test
+    void aReleaseThatTheGroupHasSkippedDropsNoFieldUnlessItMigrates() {
+        Release newest = withFields("Count", "a", "b", "c");
+        begin(withFields("Count", "a"), newest);
+        deploy(newest, second, third);
+        add();
+        deploy(withFields("Count", "a", "b"), first, second, third);
+        assertThat(group.ask(first, new Add()).failure).hasMessageContaining("accept-dropped-fields");
+        deploy(newest, first, second, third);
+        add();
+        deploy(withFields("Count@1.2", "d"), first, second, third);
+        add();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Count", "Count@1.2"})
+    void theEarlierOfTwoUnadoptedReleasesLeads(String type) {
+        begin(withFields("Count", "a"), withFields(type, "a", "b", "c"));
+        deploy(withFields("Count", "a", "b"), second, third);
+        lead(first);
+        add();
+        assertThat(group.leader()).isNotEqualTo(first);
+    }
+
+    @Test
+    void aLenientTypeDropsNoFieldOfItsPlainSuccessor() {
+        Release old = withFields("Count", "a");
+        Release plain = new Release(
+                writing("Count#b").machine(),
+                Set.of(BASE, "table notes", "Count#", "Count#a", "Count#b"),
+                withFields("Count", "a", "b").fingerprint(),
+                false);
+        begin(old, plain);
+        add();
+        assertThat(countOn(third)).isEqualTo(new Count(1, BASE));
+        deploy(plain, first, second, third);
+        add();
+
+        deploy(old, third);
+        lead(third);
+        add();
+        assertThat(countOn(first)).isEqualTo(new Count(3, "Count#b"));
+        deploy(old, first, second);
+        assertThat(group.ask(first, new Add()).failure).hasMessageContaining("accept-dropped-fields");
+    }
+
+    @Test
+    void anUnreadableEntityDoesNotEndTheProtectionOfAnOldVoter() {
+        begin(writing(BASE), writing("New"));
+        group.thirdReports = true;
+        deploy(writing("New"), second);
+        add();
+        assertThat(countOn(third)).isEqualTo(new Count(1, BASE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVoterThatPausesOrWhoseAnnouncementIsLostIsAwaited(boolean pauses) {
+        begin(writing(BASE), writing("New"));
+        deploy(writing("New"), second);
+        long until = group.now() + 2 * MixedReleases.T.toNanos();
+        group.lostFromThird = message -> group.now() < until && (pauses || message instanceof LogRpc.TypesKnown);
+        group.elect(second);
+        group.pass(pauses ? 600 : 3_000);
+        group.ask(second, new Add());
+        group.pass(4_000);
+        assertThat(countOn(third)).isEqualTo(new Count(1, BASE));
+    }
+
+    private static Release running(StateMachine<?> machine, String type) {
+        return new Release(machine, Set.copyOf(List.of(BASE, type)), "Count~1", false);
+    }
+
+    private static EntityBuilder<Count> counting(String initial, String written) {
+        return Entities.startingFrom(new Count(0, initial), Add.class, add -> "count")
+                .on(
+                        Add.class,
+                        (count, add, meta) -> Applied.of(new Count(count.value() + 1, written), new Value(BASE)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BASE, "New"})
+    void anUpgradeWritesWhatAllVotersRead(String ofThird) {
+        Function<String, Release> upgrading = type ->
+                running(counting(BASE, type).version(1, (from, to) -> new Add()).build(), type);
+        Release next = upgrading.apply("New");
+        begin(running(counting(BASE, BASE).build(), BASE), next);
+        deploy(next, second);
+        deploy(upgrading.apply(ofThird), third);
+        group.pass(20_000);
+        assertThat(countOn(third)).isEqualTo(new Count(1, ofThird));
+    }
+
+    record Counted<S>(int commands, S content) implements StateWrapper<S> {
+        @Override
+        public Counted<S> withContent(S next) {
+            return new Counted<>(commands, next);
+        }
+    }
+
+    private static Release wrapping(String type) {
+        return running(
+                counting(type, BASE)
+                        .build()
+                        .spi()
+                        .derive(inner -> StateMachine.startingFrom(new Counted<>(0, inner.initial()))
+                                .on(
+                                        Add.class,
+                                        (state, add, meta) -> Applied.of(
+                                                new Counted<>(state.commands() + 1, state.content()), new Value(BASE)))
+                                .covering(Add.class)),
+                type);
+    }
+
+    @Test
+    void aLoggedWrapperHoldsAnInitialEntityThatAllVotersRead() {
+        begin(wrapping(BASE), wrapping("New"));
+        add();
+        assertThat(group.leader()).isNotEqualTo(first);
+    }
+
     @Test
     void aRollbackOverwritesANewerFormOnlyWithTheOverride() {
         Release old = writing(BASE);
-        Release next = release(BASE, Place.ENTITY, "Count~2");
+        Release next = release(BASE, Place.ENTITY, "Count~2 b");
         begin(old, next);
         add();
         add();
