@@ -8,7 +8,6 @@ import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.internal.CellKeys;
-import io.murmuration.machine.internal.IndexStates;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +42,7 @@ final class ResultSums {
     }
 
     /** A rejection's reason and value are left out, because a release may reword them. */
-    void folded(long index, Object command, Applied<?, ?> result, boolean localIndices) {
+    void folded(long index, Object command, Applied<?, ?> result) {
         long position = mix(0, index);
         boolean accepted = result.reason() == null;
         decisions += mix(position, accepted ? ACCEPTED : REJECTED);
@@ -57,7 +56,7 @@ final class ResultSums {
             long cell = mix(position, write.key().hashCode());
             if (CellKeys.holdsValue(write.edit().key())) {
                 add(digests.ofState(), cell, write.entity());
-            } else if (!localIndices || !IndexStates.isLocal(write.edit().key())) {
+            } else {
                 decisions += mix(cell, Objects.hashCode(write.entity()));
             }
         }

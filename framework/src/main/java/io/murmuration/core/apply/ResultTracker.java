@@ -76,18 +76,13 @@ public final class ResultTracker {
         return state.rules().checksReplay() && !state.logsResults();
     }
 
-    /** The leader describes the schema before its first result at this level. */
-    private boolean hasLocalIndices() {
-        return state.rules().storesSchema();
-    }
-
     void folded(Change change) {
         foldedAt = change.meta().index();
         Change.Decoded fold = change.decoded();
         if (change.sums() != null) {
             sums.addAll(change.sums());
         } else if (fold != null && isActive()) {
-            sums.folded(foldedAt, fold.command(), fold.result(), hasLocalIndices());
+            sums.folded(foldedAt, fold.command(), fold.result());
         }
         if (fold != null && isChecking()) {
             check.folded(fold.command());
@@ -101,7 +96,7 @@ public final class ResultTracker {
             return null;
         }
         ResultSums own = new ResultSums(digests, form -> form);
-        own.folded(change.meta().index(), change.fold().command(), change.fold().result(), hasLocalIndices());
+        own.folded(change.meta().index(), change.fold().command(), change.fold().result());
         return own;
     }
 

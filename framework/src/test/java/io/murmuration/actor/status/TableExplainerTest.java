@@ -70,7 +70,7 @@ class TableExplainerTest {
 
         assertThat(explanation.findings())
                 .map(Finding::kind)
-                .containsExactly(Kind.INDEX_INVALID, Kind.INDEX_BLOCKED, Kind.UNDECLARED_DATA);
+                .containsExactly(Kind.INDEX_INVALID, Kind.INDEX_BLOCKED, Kind.UNDECLARED_DATA, Kind.UPGRADE_FAILED);
         assertThat(explanation.replicatesWell()).isTrue();
         assertThat(explanation.summary()).endsWith("200 bytes. PENDING.");
     }
