@@ -2,6 +2,7 @@ package io.murmuration.actor.group;
 
 import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.machine.StateMachine;
+import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -10,7 +11,8 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /** Holds the {@link ReplayMismatches} of each state machine in an ActorSystem. Thread-safe. */
 final class NodeReplayMismatches implements Extension {
-    private final Map<StateMachine<?>, ReplayMismatches> byOrigin = new WeakHashMap<>();
+    /** The actors of the running groups keep a value alive. */
+    private final Map<StateMachine<?>, WeakReference<ReplayMismatches>> byOrigin = new WeakHashMap<>();
 
     /** The machines of a service's shards are derived from one origin. */
     static ReplayMismatches of(ActorSystem<?> system, StateMachine<?> machine) {
@@ -18,7 +20,13 @@ final class NodeReplayMismatches implements Extension {
     }
 
     private synchronized ReplayMismatches ofOrigin(StateMachine<?> origin) {
-        return byOrigin.computeIfAbsent(origin, any -> new ReplayMismatches());
+        WeakReference<ReplayMismatches> known = byOrigin.get(origin);
+        ReplayMismatches shared = known == null ? null : known.get();
+        if (shared == null) {
+            shared = new ReplayMismatches();
+            byOrigin.put(origin, new WeakReference<>(shared));
+        }
+        return shared;
     }
 
     private static final class Id extends ExtensionId<NodeReplayMismatches> {
