@@ -5,7 +5,9 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.dispatch.BackgroundTasks;
 import io.murmuration.actor.format.MalformedException;
 import io.murmuration.actor.replica.SnapshotCoder.Content;
+import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.SnapshotRpc.SnapshotId;
@@ -97,9 +99,17 @@ final class SnapshotFinder {
                 context.recorder().snapshotRecovered(index, found.metadata().timestamp());
                 answer.accept(stored);
             };
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
             if (!isCorruption(failure)) {
-                throw failure;
+                if (isExplained(failure)) {
+                    throw failure;
+                }
+                // The snapshot may be usable, so the replica restarts and reads it again.
+                return () -> {
+                    throw failure instanceof OutOfMemoryError
+                            ? TableFailed.heapFull()
+                            : new IllegalStateException(sentence(index, failure.toString()), failure);
+                };
             }
             String skipReason = sentence(index, String.valueOf(failure.getMessage()));
             LOG.warn(
@@ -111,8 +121,18 @@ final class SnapshotFinder {
         }
     }
 
-    private static boolean isCorruption(RuntimeException failure) {
-        return (failure instanceof MalformedException bytes && !bytes.isUnsupported())
+    /** Whether the cause is this release, or one that {@link SnapshotCoder#stoppingIfFinal} handles. */
+    private static boolean isExplained(Throwable failure) {
+        return failure instanceof Codec.CodecException
+                || failure instanceof MalformedException
+                || failure instanceof LinkageError
+                || failure instanceof FoldFailed
+                || failure instanceof TableFailed;
+    }
+
+    private static boolean isCorruption(Throwable failure) {
+        return failure instanceof TableEnvelope.Malformed
+                || (failure instanceof MalformedException bytes && !bytes.isUnsupported())
                 || (failure instanceof TableFailed table && table.kind() == TableFailed.Kind.CORRUPT);
     }
 

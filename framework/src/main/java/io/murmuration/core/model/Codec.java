@@ -403,7 +403,7 @@ public interface Codec {
     }
 
     /** Thrown when a value cannot be encoded or decoded. */
-    final class CodecException extends RuntimeException {
+    class CodecException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private final String path;

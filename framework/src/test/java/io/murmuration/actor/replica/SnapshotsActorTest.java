@@ -70,6 +70,8 @@ class SnapshotsActorTest {
     private static final SnapshotTestKit STORE = SnapshotTestKit.create(KIT.system());
     private static final AtomicInteger GROUPS = new AtomicInteger();
     private static final long UNDECODABLE = 77;
+    private static final long TOO_LARGE = 78;
+    private static final long TRUNCATED_TABLE = 79;
     private static final UUID GROUP = new UUID(9, 9);
     private static final Peer SELF = new Peer("n1", new UUID(1, 1));
     private static final Peer N2 = new Peer("n2", new UUID(2, 2));
@@ -117,6 +119,10 @@ class SnapshotsActorTest {
     private Object decode(Snapshot snapshot) {
         if (snapshot.last().index() == UNDECODABLE) {
             throw new NoClassDefFoundError("Bonus");
+        } else if (snapshot.last().index() == TOO_LARGE) {
+            throw new OutOfMemoryError("Java heap space");
+        } else if (snapshot.last().index() == TRUNCATED_TABLE) {
+            return TableEnvelope.of(Blocks.of(new byte[] {TableEnvelope.VERSION}));
         }
         codingThreads.add(Thread.currentThread().getName());
         return new Image(
@@ -337,6 +343,26 @@ class SnapshotsActorTest {
         inStore(9, new TableEnvelope(0, 0, "", bytes(new Image(9, "nine"))).toBlocks());
 
         assertUndecodable(9, "publishing");
+    }
+
+    @Test
+    void fallsBackFromACorruptSnapshotOfEntities() {
+        inStore(5, bytes(new Image(5, "five")));
+        inStore(TRUNCATED_TABLE, bytes(new Image(TRUNCATED_TABLE, "rows")));
+
+        assertThat(stored(started()))
+                .isEqualTo(
+                        new SnapshotsMessage.Newest(held(SELF, new Image(5, "five")), MEMBERS, new Image(5, "five")));
+    }
+
+    @Test
+    void failsIfTheNewestSnapshotDoesNotFitInTheHeap() {
+        inStore(5, bytes(new Image(5, "five")));
+        inStore(TOO_LARGE, bytes(new Image(TOO_LARGE, "large")));
+        started().tell(new SnapshotsMessage.LoadNewest(parent.ref()));
+
+        assertThat(parent.expectMessageClass(SnapshotsMessage.Failed.class).why())
+                .contains("larger heap");
     }
 
     private void assertUndecodable(long index, String cause) {

@@ -95,6 +95,15 @@ public record TableEnvelope(long rows, long rowBytes, String source, Blocks head
     }
 
     static Codec.CodecException malformed(String finding) {
-        return new Codec.CodecException("The snapshot of entities is malformed: " + finding + ".", null);
+        return new Malformed(finding);
+    }
+
+    /** The bytes are corrupt, so no other release could read them either. */
+    public static final class Malformed extends Codec.CodecException {
+        private static final long serialVersionUID = 1L;
+
+        private Malformed(String finding) {
+            super("The snapshot of entities is malformed: " + finding + ".", null);
+        }
     }
 }
