@@ -80,7 +80,7 @@ public interface GroupMessage {
     /** This release cannot decode a stored or downloaded snapshot, although it is intact. */
     record Undecodable(long index, String why) implements GroupMessage {}
 
-    /** Another replica with the same folds has found a replay mismatch, or has been reseeded after one. */
+    /** Another replica's replay mismatch may have begun or ceased to suspend this one. */
     record MismatchesChanged() implements GroupMessage {}
 
     /** The replica must halt. */

@@ -2,6 +2,7 @@ package io.murmuration.codec;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.actor.cbor.CborSerializer;
@@ -108,7 +109,39 @@ final class TypeShapes {
         }
         Collections.sort(lines);
         migrations.removeIf(prefix::contains);
-        return TypeFingerprint.of(prefix + String.join("", migrations), String.join("\n", lines), fields);
+        return TypeFingerprint.of(prefix + String.join("", migrations), String.join("\n", lines), fields)
+                .holding(nested || type.isEnum() ? Map.of() : classesIn(type));
+    }
+
+    /** The bytes do not name a field's class, so another release may read them as another one. */
+    private Map<String, String> classesIn(Class<?> type) {
+        Map<String, String> classes = new TreeMap<>();
+        try {
+            for (Field field : InstanceFields.of(type).readable()) {
+                if (!field.isSynthetic() && !Modifier.isTransient(field.getModifiers())) {
+                    addClasses(nameOf(field), factory.constructType(field.getGenericType()), classes);
+                }
+            }
+        } catch (LinkageError | TypeNotPresentException | IllegalArgumentException unresolvable) {
+            return Map.of(); // Its shape has no fields either.
+        }
+        return classes;
+    }
+
+    private void addClasses(String path, JavaType type, Map<String, String> into) {
+        Class<?> raw = type.getRawClass();
+        membersOf(raw)
+                .filter(described::contains)
+                .forEach(each -> into.put(each == raw ? path : path + " " + nameOf(each), aliases.stored(each)));
+        List<JavaType> inner = type.isArrayType()
+                ? List.of(type.getContentType())
+                : type instanceof ResolvedRecursiveType
+                        ? List.of()
+                        : type.getBindings().getTypeParameters();
+        for (int index = 0; index < inner.size(); index++) {
+            boolean isWrapper = inner.size() == 1 && !described.contains(raw);
+            addClasses(isWrapper ? path : path + " " + index, inner.get(index), into);
+        }
     }
 
     private static List<String> vendorOf(Class<?> type) {

@@ -102,4 +102,53 @@ final class TypeFingerprintsTest {
                     .containsExactly("Note");
         }
     }
+
+    record Place(String street) implements Lenient {}
+
+    record PostalPlace(String street, String zip) implements Lenient {}
+
+    static final class Narrow {
+        record Account(Place place) implements Lenient {}
+
+        record Plain(List<Place> places) {}
+    }
+
+    static final class Wide {
+        record Account(PostalPlace place) implements Lenient {}
+
+        record Plain(List<PostalPlace> places) {}
+    }
+
+    private static TypeHistory adopting(TypeHistory history, Codec codec) {
+        return history.adopting(codec.typeFingerprints()).adopting(codec.plainFingerprints());
+    }
+
+    @Test
+    void aFieldMayChangeItsClassOnlyToOneWithAllItsFields() {
+        try (Releases releases = new Releases()) {
+            ActorSystem<?> system =
+                    releases.system("pekko.serialization.jackson.murmuration-cbor.aliases { \"%Wide\" = \"%Narrow\" }"
+                            .replace("%", HERE));
+            assertOnlyForward(
+                    codec(system, new Narrow.Account(new Place("a"))),
+                    codec(system, new Wide.Account(new PostalPlace("a", "1"))));
+            assertOnlyForward(codec(system, new Narrow.Plain(List.of())), codec(system, new Wide.Plain(List.of())));
+        }
+    }
+
+    private static void assertOnlyForward(Codec old, Codec next) {
+        TypeHistory before = adopting(TypeHistory.EMPTY, old);
+        assertThat(before.standingOf(adopting(TypeHistory.EMPTY, next), next.typeFingerprints())
+                        .superseded())
+                .isEmpty();
+
+        TypeHistory after = adopting(before, next);
+        var refused =
+                after.standingOf(before, old.typeFingerprints()).superseded().keySet();
+        assertThat(refused).hasSize(1);
+        TypeHistory overridden =
+                after.adopting(refused.stream().map(TypeFingerprint::text).toList());
+        assertThat(overridden.standingOf(before, old.typeFingerprints()).unadopted())
+                .isEmpty();
+    }
 }

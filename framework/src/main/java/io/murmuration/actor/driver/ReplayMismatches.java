@@ -31,19 +31,20 @@ public final class ReplayMismatches {
         }
     }
 
-    synchronized void add(String group) {
+    public synchronized void add(String group) {
         if (groups.add(group) && groups.size() <= 2) {
             listeners.values().forEach(Runnable::run);
         }
     }
 
-    synchronized void remove(String group) {
+    /** The replica has been reseeded or erased, or has passed its replay. */
+    public synchronized void remove(String group) {
         if (groups.remove(group) && groups.size() <= 1) {
             listeners.values().forEach(Runnable::run);
         }
     }
 
-    synchronized boolean isEmpty() {
+    public synchronized boolean isEmpty() {
         return groups.isEmpty();
     }
 

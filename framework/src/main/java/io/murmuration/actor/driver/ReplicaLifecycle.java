@@ -11,6 +11,7 @@ import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.Machine;
 import io.murmuration.core.bootstrap.Bootstrap;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ForkDetected;
@@ -160,6 +161,9 @@ public final class ReplicaLifecycle {
     /** Whether an operator has reseeded this replica despite a replay mismatch, which then no longer suspends it. */
     private boolean exempt;
 
+    /** Whether only the leader folds, so that this replica cannot diverge. Set on the state machine's thread. */
+    private volatile boolean logsResults;
+
     /** The group whose replay mismatch keeps this replica from leading and applying, or null. */
     private @Nullable String suspendedBy;
 
@@ -290,6 +294,23 @@ public final class ReplicaLifecycle {
         pendingHalt = null;
     }
 
+    /** Connects the state machine of this run to the {@link ReplayMismatches}, before it starts. */
+    public void attach(Machine<?> core) {
+        ReplayMismatches mismatches = host.mismatches();
+        String group = group();
+        Actors started = actors();
+        boolean suspended = isSuspended();
+        if (suspended) {
+            core.suspend();
+        }
+        core.listen(() -> mismatches.remove(group), () -> {
+            logsResults = true;
+            if (suspended) {
+                started.toGroup(new GroupMessage.MismatchesChanged());
+            }
+        });
+    }
+
     /** Election, log and state machine have started. */
     public void actorsStarted() {
         String other = suspendedBy;
@@ -304,7 +325,7 @@ public final class ReplicaLifecycle {
     }
 
     private @Nullable String suspender() {
-        return exempt ? null : host.mismatches().otherThan(group());
+        return exempt || logsResults ? null : host.mismatches().otherThan(group());
     }
 
     /** A run is suspended from its start to its end. */
@@ -607,6 +628,8 @@ public final class ReplicaLifecycle {
 
     private void erased(@Nullable Throwable failure) {
         eraseFinished = true;
+        logsResults = false;
+        host.mismatches().remove(group());
         if (failure != null) {
             actors().log()
                     .error(
@@ -642,7 +665,7 @@ public final class ReplicaLifecycle {
     }
 
     /** Whether the state machine of this run must apply no new entry; see {@link ReplayMismatches}. */
-    public boolean isSuspended() {
+    private boolean isSuspended() {
         return suspendedBy != null;
     }
 

@@ -4,6 +4,7 @@ import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.machine.StateMachine;
 import java.lang.ref.WeakReference;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -17,6 +18,18 @@ final class NodeReplayMismatches implements Extension {
     /** The machines of a service's shards are derived from one origin. */
     static ReplayMismatches of(ActorSystem<?> system, StateMachine<?> machine) {
         return system.registerExtension(Id.INSTANCE).ofOrigin(machine.spi().origin());
+    }
+
+    /** The data of a group that does not run has been erased. */
+    static void erased(ActorSystem<?> system, String group) {
+        system.registerExtension(Id.INSTANCE).remove(group);
+    }
+
+    private synchronized void remove(String group) {
+        byOrigin.values().stream()
+                .map(WeakReference::get)
+                .filter(Objects::nonNull)
+                .forEach(each -> each.remove(group));
     }
 
     private synchronized ReplayMismatches ofOrigin(StateMachine<?> origin) {

@@ -182,9 +182,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 journal,
                 context.settings(),
                 context.actor().getSystem().settings().config());
-        if (lifecycle.isSuspended()) {
-            core.suspend();
-        }
+        lifecycle.attach(core);
         MachineActivity activity = new MachineActivity(System::nanoTime);
         ActorRef<MachineMessage> machine = spawn(
                 unlogged(activity.of(MachineActor.create(lean, core, effectRunner(), unreadableTable), core)),

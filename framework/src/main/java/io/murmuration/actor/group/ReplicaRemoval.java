@@ -4,6 +4,7 @@ import io.murmuration.GroupSettings;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.driver.Erasure;
 import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
@@ -23,6 +24,8 @@ public final class ReplicaRemoval {
             context.setLoggerName(ReplicaRemoval.class);
             context.getLog().info("[{}/{}] replica is being removed", group, settings.node());
             var unused = ReplicaEraser.spawn(context, group, settings, reason);
+            ActorSystem<?> system = context.getSystem();
+            var unusedStage = erased.thenRun(() -> NodeReplayMismatches.erased(system, group));
             return waiting(erased, false);
         });
     }

@@ -66,6 +66,8 @@ public final class Machine<S> {
     private boolean scanning;
     private boolean waitsForNode;
     private boolean suspended;
+    private @Nullable Runnable onChecked;
+    private @Nullable Runnable onLogsResults;
 
     private long readsFrom;
     private long shrunkAt;
@@ -387,6 +389,33 @@ public final class Machine<S> {
         suspended = true;
     }
 
+    /**
+     * Sets two listeners, each of which is called at most once.
+     *
+     * @param checked called when the replay has passed its check
+     * @param logsResults called after that, when followers fold none of the following entries
+     */
+    public void listen(Runnable checked, Runnable logsResults) {
+        onChecked = checked;
+        onLogsResults = logsResults;
+        notifyListeners();
+    }
+
+    private void notifyListeners() {
+        if (onChecked != null && hasState && !appliedState.isUnchecked()) {
+            onChecked.run();
+            onChecked = null;
+        }
+        // A suspended replica may not have reached the description, but that precedes all commands of this level.
+        if (onChecked == null
+                && onLogsResults != null
+                && appliedState.schema() != null
+                && appliedState.rules().storesSchema()) {
+            onLogsResults.run();
+            onLogsResults = null;
+        }
+    }
+
     /** {@return whether {@link #suspend} holds the next entry back} */
     public boolean isSuspended() {
         return suspended && !appliedState.isUnchecked();
@@ -662,6 +691,7 @@ public final class Machine<S> {
             if (rewritten != null) {
                 return SchemaEntries.explained(rewritten, appliedState, rewritten.index());
             }
+            notifyListeners();
             boolean due = points.applied(
                     next.entry(),
                     isReplaying()
@@ -706,6 +736,7 @@ public final class Machine<S> {
         trigger.restored(image.last().index());
         divergence.restored(image.last().index());
         points.restored();
+        notifyListeners();
         watches.stateArrived();
     }
 

@@ -90,6 +90,11 @@ final class OutcomeChain {
         value = chain;
     }
 
+    /** Excludes the rest of the epoch from comparisons. */
+    void markMixed() {
+        made = MIXED;
+    }
+
     /** The shape under which the whole hash was computed, or {@link #MIXED}. */
     long shape() {
         return made;

@@ -122,6 +122,8 @@ public final class ResultTracker {
         Diverged changed = check.applied(index, sums, state.state());
         if (changed == null && index == check.last() && check.overridden()) {
             trigger.want();
+            // The members that have not restarted yet would outvote the accepted outcomes.
+            state.outcomes().markMixed();
             notices.add(new Effect.Warn("Entries up to " + index + " were replayed with changed results, as "
                     + ReplayOverride.KEY + " allows. A snapshot now makes that permanent. Remove the setting"
                     + " afterwards, and run " + Remedy.command("verify") + "."));

@@ -143,6 +143,7 @@ final class Rollout {
     /** The successors take turns, because Election refuses one that is shutting down or behind. */
     void deferred(List<String> successors, long now) {
         retryAt = Deadline.after(now, timeout / 10);
+        replication.commandsHeld(true);
         if (successors.isEmpty()) {
             return;
         }
@@ -168,6 +169,7 @@ final class Rollout {
     boolean wake(long now) {
         boolean due = Deadline.due(retryAt, now);
         retryAt = due ? Deadline.NEVER : retryAt;
+        replication.commandsHeld(holdsBack());
         return due;
     }
 }

@@ -55,7 +55,12 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
     /** Names the types whose stored fields this release could drop without the operator's consent. */
     public List<String> droppedFields() {
         Set<String> own = codec.typeFingerprints();
-        return stored.history().standingOf(TypeHistory.EMPTY.adopting(own), own).superseded().values().stream()
+        return stored
+                .history()
+                .standingOf(TypeHistory.EMPTY.adopting(own).adopting(codec.plainFingerprints()), own)
+                .superseded()
+                .values()
+                .stream()
                 .filter(form -> !codec.mayDropFieldsOf(form.id()))
                 .map(form -> "Stored values of " + form.name() + " may have fields that this release would drop."
                         + " Use a release that has them. To accept the loss, put " + TypeHistory.OVERRIDE + " = [\""

@@ -1,7 +1,11 @@
 package io.murmuration.machine.internal;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -10,8 +14,9 @@ import java.util.stream.Stream;
  * @param type the stored name, and {@code @id.version} for each migration that may convert it
  * @param shape a hash of the fields with their types
  * @param fields a hash of each field's name, sorted
+ * @param links which class each field holds, as hashes of both names
  */
-public record TypeFingerprint(String type, String shape, List<String> fields) {
+public record TypeFingerprint(String type, String shape, List<String> fields, Map<String, String> links) {
 
     /** The largest prime with four digits in base 36. All fingerprints of a release must fit into a message. */
     private static final int FIELD_HASHES = 1_679_609;
@@ -21,7 +26,33 @@ public record TypeFingerprint(String type, String shape, List<String> fields) {
         return new TypeFingerprint(
                 type,
                 Integer.toHexString(shape.hashCode()),
-                names.stream().map(TypeFingerprint::hashOf).distinct().sorted().toList());
+                names.stream().map(TypeFingerprint::hashOf).distinct().sorted().toList(),
+                Map.of());
+    }
+
+    /** Adds the stored names of the classes that its fields hold. */
+    public TypeFingerprint holding(Map<String, String> classes) {
+        Map<String, String> hashed = new TreeMap<>();
+        new TreeMap<>(classes).forEach((field, name) -> hashed.put(hashOf(field), hashOf(name)));
+        return new TypeFingerprint(type, shape, fields, hashed);
+    }
+
+    boolean isTargetOf(String link) {
+        return hashOf(name()).equals(link);
+    }
+
+    /** Adds the fields that only another form has. */
+    TypeFingerprint widenedBy(TypeFingerprint other) {
+        Map<String, String> all = new TreeMap<>(other.links);
+        all.putAll(links);
+        return new TypeFingerprint(
+                type,
+                shape,
+                Stream.concat(fields.stream(), other.fields.stream())
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                all);
     }
 
     private static String hashOf(String name) {
@@ -35,12 +66,25 @@ public record TypeFingerprint(String type, String shape, List<String> fields) {
             throw new IllegalArgumentException("A type's fingerprint is malformed: " + text);
         }
         List<String> hashes = List.of(text.substring(tilde + 1).split(" ", -1));
-        return new TypeFingerprint(text.substring(0, tilde), hashes.get(0), hashes.subList(1, hashes.size()));
+        List<String> fields = new ArrayList<>();
+        Map<String, String> links = new TreeMap<>();
+        for (String hash : hashes.subList(1, hashes.size())) {
+            int arrow = hash.indexOf('>');
+            if (arrow < 0) {
+                fields.add(hash);
+            } else {
+                links.put(hash.substring(0, arrow), hash.substring(arrow + 1));
+            }
+        }
+        return new TypeFingerprint(text.substring(0, tilde), hashes.get(0), fields, links);
     }
 
-    /** The id and the fields, separated by spaces. */
+    /** The id, the fields and the links, separated by spaces. */
     public String text() {
-        return (id() + " " + String.join(" ", fields)).strip();
+        StringJoiner text = new StringJoiner(" ").add(id());
+        fields.forEach(text::add);
+        links.forEach((field, target) -> text.add(field + ">" + target));
+        return text.toString();
     }
 
     /** What an operator adds to {@link TypeHistory#OVERRIDE}. */
@@ -65,7 +109,7 @@ public record TypeFingerprint(String type, String shape, List<String> fields) {
         return keeps(other) && !other.keeps(this);
     }
 
-    private long versions() {
+    long versions() {
         return Stream.of(type.split("@", -1))
                 .skip(1)
                 .mapToLong(each -> Long.parseLong(each.substring(each.lastIndexOf('.') + 1)))

@@ -2,9 +2,12 @@ package io.murmuration.machine.internal;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -60,13 +63,50 @@ public record TypeHistory(Map<String, TypeFingerprint> adopted) {
         Map<TypeFingerprint, TypeFingerprint> superseded = new LinkedHashMap<>();
         release.adopted.forEach((type, own) -> {
             TypeFingerprint stored = adopted.get(type);
-            if (stored != null && !own.keeps(stored) && lenient.contains(own.text())) {
-                superseded.put(own, stored);
-            } else if (!own.equals(stored)) {
+            if (stored == null) {
                 unknown.add(own);
+                return;
+            }
+            Set<String> lacking = lacking(own, stored, release, new HashSet<>());
+            // A strict form erases nothing, so the stored values keep the fields that it lacks.
+            TypeFingerprint next = lacking.isEmpty() ? own : stored.widenedBy(own);
+            if (lacking.stream().anyMatch(lenient::contains)) {
+                superseded.put(own, stored);
+            } else if (!next.equals(stored)) {
+                unknown.add(next);
             }
         });
         return new Standing(unknown, superseded);
+    }
+
+    /**
+     * The forms on the paths to the stored fields that a release lacks. It follows only fields whose class has changed,
+     * because a class that keeps its name is compared with its own entry.
+     */
+    private Set<String> lacking(
+            TypeFingerprint own, TypeFingerprint stored, TypeHistory release, Set<List<String>> visited) {
+        Set<String> forms = new HashSet<>();
+        if (own.versions() > stored.versions() || !visited.add(List.of(own.type(), stored.type()))) {
+            return forms;
+        }
+        own.links().forEach((field, target) -> {
+            String former = stored.links().getOrDefault(field, target);
+            if (!former.equals(target)) {
+                release.formOf(target)
+                        .ifPresent(reader -> formOf(former)
+                                .ifPresent(written -> forms.addAll(lacking(reader, written, release, visited))));
+            }
+        });
+        if (!forms.isEmpty() || !own.fields().containsAll(stored.fields())) {
+            forms.add(own.text());
+        }
+        return forms;
+    }
+
+    private Optional<TypeFingerprint> formOf(String link) {
+        return adopted.values().stream()
+                .filter(form -> form.isTargetOf(link))
+                .max(Comparator.comparingLong(TypeFingerprint::versions));
     }
 
     /** Replaces the entries of these fingerprints' types. */

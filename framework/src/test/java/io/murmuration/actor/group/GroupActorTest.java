@@ -12,6 +12,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Status;
 import io.murmuration.actor.driver.EvictionShares;
+import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.actor.memory.MemoryExtension;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.replica.NodeMemoryBudget;
@@ -123,6 +124,21 @@ class GroupActorTest {
             assertThat(status.role()).isEqualTo("leader");
             assertThat(status.problem()).isNull();
         });
+    }
+
+    @Test
+    void removingAReplicaEndsItsReplayMismatch() {
+        Group<Long> moved = Group.of("moved", group().machine());
+        Murmuration node = Murmuration.get(kit.system());
+        result(node.start(moved).ask(new Add(5), TIMEOUT));
+        // Another group with this machine keeps the mismatch after the first has stopped.
+        result(node.start(Group.of("stays", moved.machine())).ask(new Add(5), TIMEOUT));
+        ReplayMismatches mismatches = NodeReplayMismatches.of(kit.system(), moved.machine());
+        mismatches.add("moved");
+
+        result(node.host().removeReplica("moved", true));
+
+        Awaitility.await().atMost(TIMEOUT).until(mismatches::isEmpty);
     }
 
     @Test

@@ -23,7 +23,7 @@ final class RolloutMutants {
                         .patch(GUARD, "request.voters().incomplete()", "false")
                         .caughtByUnitTest(SCENARIOS + "aNewLeaderWaitsForALateAnnouncement"),
                 Mutant.of("earlier form overwrites a newer one", SOURCE, "a rollback drops a field on all members")
-                        .patch(GUARD, "replaced.contains(own.text()) ||", "")
+                        .patch(GUARD, "Stream.of(replaced, ofTimer)", "Stream.of(ofTimer)")
                         .caughtByUnitTest(SCENARIOS + "aRollbackOverwritesANewerFormOnlyWithTheOverride"),
                 Mutant.of("node forgets that it has given way", SOURCE, "the leadership moves back and forth")
                         .patch("core/log/Rollout.java", "state.yieldTo(release.id());", "")

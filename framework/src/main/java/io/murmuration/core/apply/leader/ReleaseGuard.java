@@ -116,9 +116,13 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
         Set<String> replaced = partsOf(valuesIn(change.valueEdits().map(edit -> before.valueOf(edit.key()))));
         for (var each : types.superseded().entrySet()) {
             TypeFingerprint own = each.getKey();
-            if (replaced.contains(own.text()) || ofTimer.contains(own.text())) {
+            if (Stream.of(replaced, ofTimer)
+                    .anyMatch(names -> names.contains(own.text()) || VoterForms.hasPartOf(own, names))) {
                 awaitAnnouncements();
-                deferTo(voter -> new VoterForms(voter).keeps(each.getValue()));
+                // If the loss is within a field's class, the names of a voter's fields prove nothing.
+                deferTo(voter -> own.keeps(each.getValue())
+                        ? voter.names().contains(each.getValue().text())
+                        : new VoterForms(voter).keeps(each.getValue()));
                 return refusal(
                         own.id(),
                         "Stored values of " + own.name() + " may have fields that the leader's release would drop."

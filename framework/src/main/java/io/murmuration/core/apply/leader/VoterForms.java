@@ -44,7 +44,7 @@ record VoterForms(Voter voter) {
                         .map(TypeFingerprint::text));
     }
 
-    private static boolean hasPartOf(TypeFingerprint form, Set<String> names) {
+    static boolean hasPartOf(TypeFingerprint form, Set<String> names) {
         String prefix = form.type() + Codec.PART_SEPARATOR;
         return names.stream().anyMatch(name -> name.startsWith(prefix));
     }

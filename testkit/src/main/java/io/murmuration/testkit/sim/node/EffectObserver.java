@@ -52,7 +52,8 @@ final class EffectObserver {
             throw lost.cause() instanceof Violation violation
                     ? violation
                     : Invariant.ENCODING.violatedBy("The reply to " + lost.command() + " was lost: " + lost.cause());
-        } else if (effect instanceof Warn warn) {
+        } else if (effect instanceof Warn warn
+                && node.environment().replayOverrides().isEmpty()) {
             throw new AssertionError(warn.sentence());
         }
     }

@@ -4,6 +4,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.actor.wait.WaitBudget;
+import io.murmuration.core.apply.ReplayOverride;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.FeatureLevel;
@@ -169,6 +170,11 @@ public interface Environment {
     /** What a starting replica shares with those of its process that have the same folds. By default there are none. */
     default ReplayMismatches mismatches(SimNode node) {
         return new ReplayMismatches();
+    }
+
+    /** The changed results that a starting replica accepts. */
+    default List<ReplayOverride> replayOverrides() {
+        return List.of();
     }
 
     default ElectionSettings election(SimNode node, Duration timeout) {

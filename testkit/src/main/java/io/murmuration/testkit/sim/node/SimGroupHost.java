@@ -139,6 +139,9 @@ public final class SimGroupHost implements GroupHost {
         }
         node.store().erase(new Erasure.Reason(0, force), failure -> {
             erasing.remove(group);
+            if (failure == null) {
+                node.environment().mismatches(node).remove(group);
+            }
             var unused = failure == null ? erased.complete(null) : erased.completeExceptionally(failure);
         });
         return erased;

@@ -136,9 +136,7 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
         ReplicaId id = Objects.requireNonNull(replica);
         actors = new SimReplicaActors(
                 node, id, Objects.requireNonNull(point), newest, newestBytes, tables, random.split());
-        if (lifecycle.isSuspended()) {
-            actors.machine().suspend();
-        }
+        lifecycle.attach(actors.machine());
         node.admitted();
         node.environment().observer().inForce(node, actors.log().members().inForce());
         node.host().registers(node);

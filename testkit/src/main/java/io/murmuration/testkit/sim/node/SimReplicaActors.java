@@ -194,7 +194,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
                 core,
                 node.group().codec().digests(),
                 point.recovered().metadata().results(),
-                List.of());
+                node.environment().replayOverrides());
         return core;
     }
 

@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.ElectionRpc;
@@ -57,6 +58,8 @@ final class MixedReleases extends EngineGroup {
 
     /** Whether no leadership transfer succeeds. */
     boolean losesCampaigns;
+
+    final ReplayMismatches mismatches = new ReplayMismatches();
 
     private final ScenarioCalls calls = new ScenarioCalls();
     private final Map<SimNode, Release> deployed = new HashMap<>();
@@ -257,5 +260,10 @@ final class MixedReleases extends EngineGroup {
     @Override
     public boolean mayFailToFold(SimNode node) {
         return false;
+    }
+
+    @Override
+    public ReplayMismatches mismatches(SimNode node) {
+        return node.name().equals("n1") ? mismatches : new ReplayMismatches();
     }
 }

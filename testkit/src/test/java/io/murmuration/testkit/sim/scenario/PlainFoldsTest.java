@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.apply.ReplayOverride;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -175,5 +176,39 @@ final class PlainFoldsTest {
         nodes.pass(2_000);
 
         assertThat(List.of(changed, late)).allMatch(SimNode::diverged);
+    }
+
+    @Test
+    void aPassedReplayEndsTheSuspension() {
+        group.ask(new Refund());
+        deploy(WITH_FEE);
+        nodes.second.ask(new Refund());
+        changed.stopGroup();
+        nodes.pass(2_000);
+        assertThat(nodes.second.node("n1").state()).isEqualTo(new Wallet(0));
+
+        group.overrides = List.of(new ReplayOverride("shard0", 1, 100));
+        changed.startGroup();
+        nodes.pass(5_000);
+        assertThat(nodes.second.node("n1").state()).isEqualTo(new Wallet(90));
+    }
+
+    @Test
+    void theOverrideWorksInARollingRestart() {
+        group.ask(new Refund());
+        group.ask(new Quote());
+        nodes.pass(2_000);
+        group.overrides = List.of(new ReplayOverride("shard0", 1, 100));
+        for (SimNode node : group.nodes()) {
+            nodes.start(node, WITH_FEE);
+            nodes.pass(5_000);
+            group.ask(new Refund());
+            nodes.pass(3_000);
+            assertThat(group.nodes()).noneMatch(SimNode::diverged);
+            if (node.equals(changed)) {
+                assertThat(group.reporting()).containsExactly("n1");
+            }
+        }
+        group.ask(new Quote());
     }
 }

@@ -6,6 +6,7 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.driver.ReplayMismatches;
+import io.murmuration.core.apply.ReplayOverride;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
@@ -74,6 +75,7 @@ final class PlainShards {
     /** The invariants assume equal folds, so it has none, and its replicas may stop as diverged. */
     final class Shard extends EngineGroup {
         int hashesSent;
+        List<ReplayOverride> overrides = List.of();
 
         private final ScenarioCalls calls = new ScenarioCalls();
 
@@ -138,6 +140,11 @@ final class PlainShards {
         @Override
         public RaftChecker checker() {
             throw new UnsupportedOperationException("Another observer has replaced it.");
+        }
+
+        @Override
+        public List<ReplayOverride> replayOverrides() {
+            return overrides;
         }
 
         /** The log outlasts a snapshot, as in production. */

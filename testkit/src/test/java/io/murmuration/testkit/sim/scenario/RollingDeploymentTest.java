@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.NotAppliedException;
+import io.murmuration.actor.LogMessage;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Applied;
@@ -13,6 +14,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.spi.StateWrapper;
+import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.scenario.MixedReleases.Release;
@@ -374,5 +376,53 @@ final class RollingDeploymentTest {
         deploy(next, first, second, third);
         add();
         assertThat(countOn(third)).isEqualTo(new Count(7, BASE));
+    }
+
+    @Test
+    void aLostAnnouncementIsRepeatedInAQuiescentGroup() {
+        begin(writing(BASE), writing("New"));
+        deploy(writing("New"), first, second, third);
+        lead(first);
+        group.lostFromThird = LogRpc.TypesKnown.class::isInstance;
+        group.elect(second);
+        group.pass(5_000);
+        second.post(ActorKind.ELECTION, ActorKind.LOG, new LogMessage.Quiesce(true));
+        group.lostFromThird = message -> false;
+        assertThat(group.ask(second, new Add()).failure).isNull();
+    }
+
+    @Test
+    void aReplayMismatchSuspendsNoShardThatLogsResults() {
+        begin(writing(BASE), writing(BASE));
+        add();
+        group.mismatches.add("other");
+        group.pass(2_000);
+        assertThat(group.leader()).isEqualTo(first);
+
+        deploy(writing(BASE), first);
+        lead(first);
+        add();
+        assertThat(countOn(first)).isEqualTo(new Count(2, BASE));
+    }
+
+    @Test
+    void aRollbackToAPlainFormKeepsTheRecordedFields() {
+        Release wide = withFields("Count", "a", "b");
+        Release lenient = withFields("Count", "a");
+        begin(wide, lenient);
+        deploy(wide, first);
+        add();
+        deploy(
+                new Release(
+                        lenient.machine(),
+                        Set.of(BASE, "table notes", "Count#", "Count#a"),
+                        lenient.fingerprint(),
+                        false),
+                first,
+                second,
+                third);
+        add();
+        deploy(lenient, first, second, third);
+        assertThat(group.ask(first, new Add()).failure).hasMessageContaining("accept-dropped-fields");
     }
 }
