@@ -228,7 +228,7 @@ public final class HashedParts {
     List<Part> fieldsOf(JavaType type) {
         return InstanceFields.of(type.getRawClass()).readable().stream()
                 .filter(field -> !Modifier.isTransient(field.getModifiers()) && !field.isSynthetic())
-                .filter(field -> ReleasedRecords.isStored(field.getDeclaringClass(), field.getName()))
+                .filter(field -> ReleasedRecords.isHashed(field.getDeclaringClass(), field.getName()))
                 .map(field -> new Part(
                         aliases.stored(field.getDeclaringClass(), field.getName()),
                         typeOf(field, type),

@@ -83,7 +83,7 @@ public final class ReachableClasses {
             TypeFactory factory = TypeFactory.defaultInstance();
             JavaType owner = factory.constructType(type);
             for (Field field : InstanceFields.of(type).readable()) {
-                if (!Modifier.isTransient(field.getModifiers()) && ReleasedRecords.isStored(type, field.getName())) {
+                if (!Modifier.isTransient(field.getModifiers()) && ReleasedRecords.isHashed(type, field.getName())) {
                     JavaType declaring = owner.findSuperType(field.getDeclaringClass());
                     visit(factory.resolveMemberType(field.getGenericType(), declaring.getBindings()));
                     visitAnnotated(field);

@@ -33,9 +33,18 @@ public final class ReleasedRecords {
                 .toList();
     }
 
-    static boolean isStored(Class<?> type, String field) {
+    private static boolean isStored(Class<?> type, String field) {
         Set<String> stored = STORED.get(type);
         return stored == null || stored.contains(field);
+    }
+
+    /**
+     * The placement map's reports of drops are stored, but last only until their nodes restart. Hashing them would
+     * change the map's shape, so that the replay check could not use the digests of 0.4.0.
+     */
+    static boolean isHashed(Class<?> type, String field) {
+        return isStored(type, field)
+                && !(field.equals("drops") && type.getName().equals("io.murmuration.sharding.placement.NodeEntry"));
     }
 
     /** Whether a value may lose this field. An {@code Applied} that would lose its actions is refused. */
