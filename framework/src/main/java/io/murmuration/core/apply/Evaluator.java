@@ -134,7 +134,10 @@ public final class Evaluator<S> {
     }
 
     private RuntimeException failure(Command<?> command, Meta meta, Throwable thrown) {
-        if (thrown instanceof OutOfMemoryError || thrown instanceof InternalError || thrown instanceof UnknownError) {
+        // With logged results, a fold has changed nothing, and its retry would end each next leader too.
+        if ((thrown instanceof OutOfMemoryError && !state.logsResults())
+                || thrown instanceof InternalError
+                || thrown instanceof UnknownError) {
             throw (Error) thrown; // ends the process
         }
         // A disk error says nothing about the command, so a dry run must not reject it.

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.actor.MachineMessage;
@@ -140,6 +141,18 @@ final class LoggedResultsTest {
                         failure -> assertThat(failure.needsSnapshot(
                                         leader.application.machine.options(), DrivenReplica.FOUNDED, "n1"))
                                 .isTrue());
+    }
+
+    @Test
+    void aFoldThatAsksForTooMuchMemoryFailsOnlyItsCommandAndLeavesItsKeyFree() {
+        leader = lead(Trait.ENTITIES);
+        assertThatCode(() -> leader.runOnce("add 1, allocate", "key")).doesNotThrowAnyException();
+        assertThat(Lines.of(leader.lastReply)).contains("FOLD_THREW", "OutOfMemoryError");
+
+        leader.application.removed = "allocate";
+        leader.runOnce("add 1, allocate", "key");
+
+        assertThat(leader.valueOf("a")).isOne();
     }
 
     @Test

@@ -126,6 +126,7 @@ final class Programs {
             case "reject-typed" -> Applied.rejectedWith(state, new Reason(state.value(), name));
             case "throw" -> throw new IllegalStateException("on purpose");
             case "overflow" -> throw new StackOverflowError();
+            case "allocate" -> throw new OutOfMemoryError("Java heap space");
             case "timer" -> result.schedule(name, Duration.ofMillis(number), next);
             case "cancel" -> result.cancel(name);
             case "emit" -> result.withActions(Collections.nCopies(number, new Action.Emit(name, mail)));

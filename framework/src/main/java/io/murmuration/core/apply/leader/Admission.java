@@ -132,7 +132,8 @@ final class Admission {
     /** Finds the cause of a failed evaluation. */
     Refusal refusalOf(PreparedEntry next, FoldFailed failure) {
         Throwable thrown = failure.getCause();
-        boolean handled = blueprint.machine().options().rejectsOnException() || thrown instanceof EntityRefused;
+        boolean handled = (blueprint.machine().options().rejectsOnException() && !(thrown instanceof OutOfMemoryError))
+                || thrown instanceof EntityRefused;
         String unreadable = (handled || state.logsResults())
                         && next.timer() != null
                         && state.rules().holdsTimers()
