@@ -33,6 +33,7 @@ final class TableExplainer {
             case INDEX_INVALID -> Finding.Kind.INDEX_INVALID;
             case INDEX_BLOCKED -> Finding.Kind.INDEX_BLOCKED;
             case UPGRADE_FAILED -> Finding.Kind.UPGRADE_FAILED;
+            case DROPS_FIELDS -> Finding.Kind.UNREADABLE_ENTITIES;
             case PENDING -> null;
         };
     }

@@ -62,6 +62,7 @@ class TableExplainerTest {
     @Test
     void findingsAboutTheSchemaLeaveReplicationHealthyAndPendingWorkIsOnlyInTheSummary() {
         List<SchemaFinding> schema = Stream.of(SchemaFinding.Kind.values())
+                .filter(kind -> kind != SchemaFinding.Kind.DROPS_FIELDS)
                 .map(kind -> new SchemaFinding(kind, kind + "."))
                 .toList();
 
@@ -73,6 +74,16 @@ class TableExplainerTest {
                 .containsExactly(Kind.INDEX_INVALID, Kind.INDEX_BLOCKED, Kind.UNDECLARED_DATA, Kind.UPGRADE_FAILED);
         assertThat(explanation.replicatesWell()).isTrue();
         assertThat(explanation.summary()).endsWith("200 bytes. PENDING.");
+    }
+
+    @Test
+    void aReleaseThatWouldDropFieldsHasTheFindingThatHoldsARollout() {
+        List<SchemaFinding> schema = List.of(new SchemaFinding(SchemaFinding.Kind.DROPS_FIELDS, "It would."));
+
+        assertThat(explained(new TableView(false, 1, 200, 0, 0, false, CacheUse.NONE, "", List.of(), schema))
+                        .findings())
+                .map(Finding::kind)
+                .containsExactly(Kind.UNREADABLE_ENTITIES);
     }
 
     @Test

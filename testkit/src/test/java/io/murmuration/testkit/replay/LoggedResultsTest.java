@@ -156,6 +156,18 @@ final class LoggedResultsTest {
     }
 
     @Test
+    void aKeyStaysFreeWhileAMemberCannotReadItsEntity() {
+        leader.withhold("a");
+        leader.runOnce("add 1", "key");
+        assertThat(Lines.of(leader.lastReply)).contains("cannot be read by the release on n2");
+
+        leader.withhold();
+        leader.runOnce("add 1", "key");
+
+        assertThat(leader.valueOf("a")).isOne();
+    }
+
+    @Test
     void aCommandWithoutAResultIsNeverFolded() {
         leader.run("a", "add 1");
         replaceLast(last().original());

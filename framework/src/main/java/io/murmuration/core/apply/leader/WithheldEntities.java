@@ -1,6 +1,7 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.entities.UnreadableEntity;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.MachineRpc;
@@ -79,7 +80,7 @@ final class WithheldEntities {
                 String problem = "The entity " + key + " cannot be read by the release on " + node + ".";
                 throw new EntityRefused(
                         problem + " Roll that node back, or deploy a release on it that reads the entity.",
-                        new Codec.CodecException(problem, null));
+                        new UnreadableEntity(key, new Codec.CodecException(problem, null)));
             }
         });
     }

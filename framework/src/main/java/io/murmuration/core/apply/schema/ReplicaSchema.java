@@ -20,6 +20,7 @@ import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
@@ -307,6 +308,13 @@ public final class ReplicaSchema {
                     .toList();
         }
         return undeclaredData;
+    }
+
+    /** The stored forms whose values this release may not overwrite, because it could drop their fields. */
+    List<TypeFingerprint> protectedForms() {
+        return types().superseded().values().stream()
+                .filter(form -> !codec.mayDropFieldsOf(form.id()))
+                .toList();
     }
 
     /** Whether the state has a description. */

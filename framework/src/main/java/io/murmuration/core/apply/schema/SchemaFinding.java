@@ -6,6 +6,7 @@ import io.murmuration.machine.internal.IndexStates.Stale;
 import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredRelations;
+import io.murmuration.machine.internal.TypeHistory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,6 +18,7 @@ public record SchemaFinding(Kind kind, String sentence) {
         INDEX_INVALID,
         INDEX_BLOCKED,
         UPGRADE_FAILED,
+        DROPS_FIELDS,
         PENDING
     }
 
@@ -38,6 +40,13 @@ public record SchemaFinding(Kind kind, String sentence) {
                         Kind.UNDECLARED_DATA, SchemaCheck.undeclared(name) + " Until then, its data is kept."));
             }
         }
+        schema.protectedForms()
+                .forEach(form -> all.add(new SchemaFinding(
+                        Kind.DROPS_FIELDS,
+                        "Stored values of " + form.name() + " may have fields that this release would drop,"
+                                + " so it cannot change them. Stop the rollout, and"
+                                + " deploy a release that has the fields. To accept the loss, set "
+                                + TypeHistory.OVERRIDE + " = [\"" + form.id() + "\"] on all nodes.")));
         PendingUpgrade upgrade = schema.upgrade();
         if (upgrade != null && !upgrade.failure().isEmpty()) {
             all.add(new SchemaFinding(Kind.UPGRADE_FAILED, upgrade.failure()));

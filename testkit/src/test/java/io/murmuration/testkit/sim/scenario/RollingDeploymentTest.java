@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.LogMessage;
+import io.murmuration.core.apply.schema.SchemaFinding;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Applied;
@@ -365,11 +366,15 @@ final class RollingDeploymentTest {
         lead(third);
         add();
         assertThat(group.leader()).as("after it").isNotEqualTo(third);
+        assertThat(SchemaFinding.of(third.machine().appliedState().schema()))
+                .map(SchemaFinding::kind)
+                .containsExactly(SchemaFinding.Kind.DROPS_FIELDS);
 
         deploy(old, first, second);
         assertThat(group.ask(first, new Add()).failure)
                 .hasMessageContaining("murmuration.accept-dropped-fields = [\"Count~2\"]");
         deploy(new Release(old.machine(), old.types(), old.fingerprint(), true), first, second, third);
+        assertThat(SchemaFinding.of(third.machine().appliedState().schema())).isEmpty();
         add();
         deploy(old, first, second, third);
         add();
