@@ -136,7 +136,7 @@ public record SchemaCheck(StoredSchema stored, StoredSchema declared, Kinds kind
         Map<String, Part> relations = new TreeMap<>(declared.relations());
         stored.relations().forEach((name, part) -> {
             if (drops(name)) {
-                relations.put(name, new Part(part.owner(), part.type(), List.of()));
+                relations.put(name, new Part(part.owner(), Part.DROPPING, List.of()));
             }
         });
         return declared.with(relations, stored.dropped()).with(stored.history());

@@ -39,7 +39,16 @@ public record StoredSchema(
      * @param type the type of a row, or the class of the initial entity
      * @param indices the ids of the indices that it should have. Its {@link Catalog} says which ones it has
      */
-    public record Part(String owner, String type, List<String> indices) {}
+    public record Part(String owner, String type, List<String> indices) {
+        /** The type of a relation that awaits its drop, and whose class the leader's release may lack. */
+        static final String DROPPING = "(dropping)";
+    }
+
+    /** Whether the described release can decode the values of a relation. */
+    public boolean hasTypeOf(String relation) {
+        Part part = relations.get(relation);
+        return part != null && !part.type().equals(Part.DROPPING);
+    }
 
     /** Sorts the items, so that equal descriptions have equal texts. */
     public StoredSchema {

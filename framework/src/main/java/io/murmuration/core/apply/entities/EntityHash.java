@@ -62,7 +62,7 @@ public final class EntityHash implements AutoCloseable {
                 throw new Codec.CodecException("the comparison was cancelled.", null);
             }
             if (CellKeys.holdsValue(row.key())) {
-                if (schema == null || schema.relations().containsKey(StoredRelations.nameOf(row.key()))) {
+                if (schema == null || schema.hasTypeOf(StoredRelations.nameOf(row.key()))) {
                     indices.add(row.key(), table.hash(row, digest));
                 } else {
                     digest.bytes(row.key()); // No release may have its type any longer.

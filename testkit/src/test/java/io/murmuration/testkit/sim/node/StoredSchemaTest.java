@@ -316,6 +316,18 @@ class StoredSchemaTest {
     }
 
     @Test
+    void aTableThatAwaitsItsDropIsHashedWithoutItsTypeAndCanBeDeclaredAgain() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 3);
+
+        leader.restart(teamsWithoutRows().droppingTable("members").build());
+        assertThat(StoredSchema.read(table()).hasTypeOf("members")).isFalse();
+
+        deploy(teams(MEMBERS));
+        assertThat(StoredSchema.read(table()).hasTypeOf("members")).isTrue();
+        assertThat(count(MEMBERS.all())).isEqualTo(3);
+    }
+
+    @Test
     void aDropWaitsForEveryMemberAndCannotBeRolledBack() {
         startWithRooms(FeatureLevel.LATEST);
         leader.restart(teamsWithoutRows()
