@@ -510,6 +510,7 @@ class StoredSchemaTest {
     @Test
     void aTableThatIsEmptyAtTheEndOfTheReplayDoesNotBlockARollback() {
         start(teams(MEMBERS), FeatureLevel.LATEST, 1);
+        leader.commit(new Payload.NoOp()); // The replay must not end at the write, which has its own check.
         assertThatThrownBy(() -> leader.follower(teamsWithoutRows().build(), true))
                 .hasMessageContaining("is stored");
 
