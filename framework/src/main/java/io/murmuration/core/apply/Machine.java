@@ -40,8 +40,8 @@ public final class Machine<S> {
     /** A slice or a dry run also ends when it has read and written this much of a table on disk. */
     public static final long SLICE_ROW_BYTES = 4 << 20;
 
-    /** A slice also ends when it has added this much to the heap, so that the node can count it. */
-    private static final long SLICE_HEAP_BYTES = 2 << 20;
+    /** Both also end when they have added this much to the heap, so that the node can count it. */
+    public static final long SLICE_HEAP_BYTES = 2 << 20;
 
     private static final long NOT_PAUSED = -1;
 

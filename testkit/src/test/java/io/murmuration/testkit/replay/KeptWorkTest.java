@@ -164,6 +164,50 @@ final class KeptWorkTest {
         assertThat(leader.valueOf("b")).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "timer t 0, note *1500",
+        "emit q, note *1500",
+        "send b, note *1500",
+        "timer t 0, 'timer x 900000, timer y 900000'",
+        "emit q, stall 3"
+    })
+    void workThatGrowsAnOverfullHeapWaitsUntilThereIsRoom(String origin, String growth) {
+        LeaderScript leader = overfullAfter(origin + " > add 1, " + growth);
+        assertThat(leader.valueOf("b")).isZero();
+
+        leader.fillHeap(110);
+        leader.pass(6_000);
+        leader.endBackoffs();
+        assertThat(leader.valueOf("b")).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"timer t 0", "emit q", "send b"})
+    void workThatFreesMoreThanItAddsPassesInAnOverfullHeap(String origin) {
+        assertThat(overfullAfter(origin + " > add 1, note short").valueOf("b")).isOne();
+    }
+
+    @Test
+    void aTimerThatRepeatsItselfFreesItsMemoryOnlyOnce() {
+        assertThat(overfullAfter("timer t 0 > add 1, note *100, timer t 900000").valueOf("b"))
+                .isZero();
+    }
+
+    private static LeaderScript overfullAfter(String program) {
+        LeaderScript leader = leader(Trait.ENTITIES);
+        leader.run("ballast", "note *3000");
+        leader.run("b", "note first");
+        leader.beforeDryRun = payload -> {
+            if (!(payload instanceof Payload.Proposed)) {
+                leader.fillHeap(130);
+            }
+        };
+        leader.run("b", program);
+        leader.beforeDryRun = payload -> {};
+        return leader;
+    }
+
     @Test
     void timersThatAwaitMemoryWriteLittleAndResumeUnderTheNextLeader() {
         LeaderScript leader = leader(Trait.TABLES);

@@ -75,7 +75,7 @@ final class Admission {
             refusal = backlog.check(next, change);
         }
         if (refusal == null && !proposed) {
-            refusal = growth.checkRows(state, change);
+            refusal = growth.checkWork(state, next, change);
         }
         return refusal == null ? checkFormats(next, change) : refusal;
     }

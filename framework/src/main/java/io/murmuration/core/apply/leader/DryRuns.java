@@ -2,6 +2,7 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Blueprint;
+import io.murmuration.core.apply.HeapData;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
@@ -217,6 +218,7 @@ final class DryRuns {
         Map<Long, Payload> replaced = new HashMap<>();
         TableMemory memory = TableMemory.of(committed.state());
         long usedMax = memory.usedBytes() + Machine.SLICE_ROW_BYTES;
+        long heapMax = HeapData.of(speculative.state) + Machine.SLICE_HEAP_BYTES;
         int count = 0;
         long resultBytes = 0;
         ReleaseGuard releases = new ReleaseGuard(speculative.state, next);
@@ -224,6 +226,7 @@ final class DryRuns {
                 && copy != null
                 && resultBytes < RESULT_BYTES_MAX
                 && memory.usedBytes() < usedMax
+                && HeapData.of(speculative.state) < heapMax
                 && (count == 0 || !speculative.needsFreshCopy())
                 && (count == 0 || hasRoom())) {
             Entry entry = next.entries().get(count++);

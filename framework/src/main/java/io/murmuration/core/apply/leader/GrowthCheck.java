@@ -5,8 +5,10 @@ import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.HeapData;
 import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.tables.Timers;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.MachineOptions;
@@ -18,8 +20,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a caller's command in the leader's dry run if it adds {@link HeapData} for which the node has no room. The
- * log holds that decision, so no replica's memory affects a result. Not thread-safe.
+ * Refuses a command in the leader's dry run if it adds {@link HeapData} for which the node has no room. The log holds
+ * that decision, so no replica's memory affects a result. Not thread-safe.
  */
 public final class GrowthCheck {
 
@@ -61,7 +63,7 @@ public final class GrowthCheck {
             // Events replace older ones, which only the table of the dry runs keeps alive.
             written = addedBy(actions, false);
             duplicatedBytes += table == null ? 0 : addedBy(actions, true);
-            growth += written - removedBy(actions, before.managed());
+            growth += written - removedBy(actions, null, before.managed());
             // A key must not keep its command from freeing memory.
             long keys = growth < 0 ? 0 : keyBytes(keyed);
             written += keys;
@@ -74,39 +76,34 @@ public final class GrowthCheck {
         if (why != null) {
             return new Refusal(FailureCause.NO_MEMORY, REFUSAL + why);
         }
-        duplicatedBytes += written;
-        if (table != null && table.backing() == null) {
-            for (int at = 0; at < change.edits().size(); at++) {
-                duplicatedBytes += change.edits().get(at).bytes();
-            }
-        }
+        duplicatedBytes += written + editedBytes(change);
         return null;
     }
 
     /**
-     * Like {@link #checkCommand}, for a timer or the result of an effect, a chain of which could add rows without end.
-     * They may use the reserve of sent commands, but the build of an index may not.
+     * Like {@link #checkCommand}, for a timer or the result of an effect, which includes a command sent within the
+     * group. They may use the reserve of sent commands, but the build of an index may not.
      */
     @Nullable
-    Refusal checkRows(AppliedState<?> before, Change change) {
-        RowTable table = change.fold().table();
-        if (table == null || table.backing() != null) {
-            return null;
-        }
-        long written = change.edits().stream()
-                .filter(edit -> CellKeys.isBelowEntity(edit.key()))
-                .mapToLong(RowTable.Edit::bytes)
-                .sum();
-        long growth = HeapData.of(table) - HeapData.of(before.table());
+    Refusal checkWork(AppliedState<?> before, PreparedEntry next, Change change) {
+        long growth = HeapData.of(change.fold().table()) - HeapData.of(before.table());
+        boolean addsRows = growth > 0
+                && change.edits().stream().anyMatch(edit -> CellKeys.isBelowEntity(edit.key()) && edit.bytes() > 0);
+        long written = HeapData.holdsItems(before) ? addedBy(change.actions(), false) : 0;
         boolean builds = change.fold().command() == Maintenance.INDEX;
-        String why = written > 0 && growth > 0 && (builds || room.isOverfull())
-                ? room.growTo(HeapData.of(before) + growth)
-                : null;
+        String why = null;
+        if (builds || room.isOverfull()) {
+            // At older levels, a timer would not resume by itself, so only rows hold it up.
+            if (!addsRows) {
+                growth = before.rules().keepsWork() ? growth + written - freedBy(next, change, before.managed()) : 0;
+            }
+            why = growth <= 0 ? null : room.growTo(HeapData.of(before) + growth);
+        }
         if (why != null) {
             return new Refusal(FailureCause.NO_MEMORY, REFUSAL + why)
                     .awaiting(builds ? "memory for an index" : "memory");
         }
-        duplicatedBytes += written;
+        duplicatedBytes += written + editedBytes(change);
         return null;
     }
 
@@ -152,14 +149,36 @@ public final class GrowthCheck {
         return bytes;
     }
 
+    private static long editedBytes(Change change) {
+        RowTable table = change.fold().table();
+        long bytes = 0;
+        for (int at = 0;
+                table != null && table.backing() == null && at < change.edits().size();
+                at++) {
+            bytes += change.edits().get(at).bytes();
+        }
+        return bytes;
+    }
+
+    /** The timer or effect that an entry consumes, and the other timers that it removes. */
+    private static long freedBy(PreparedEntry next, Change change, ManagedTables managed) {
+        ManagedState.Timer timer = next.timer();
+        ManagedState.Effect effect = next.effect();
+        return removedBy(change.actions(), timer == null ? null : timer.key(), managed)
+                + (timer == null ? 0 : HeapData.ofItem(timer.key(), timer.command()))
+                + (effect == null ? 0 : HeapData.ofItem(effect.key(), effect.value()));
+    }
+
     /** The timers that are cancelled or replaced. */
-    private static long removedBy(List<ManagedTables.Prepared> actions, ManagedTables managed) {
+    private static long removedBy(
+            List<ManagedTables.Prepared> actions, @Nullable String except, ManagedTables managed) {
         return actions.isEmpty()
                 ? 0
                 : actions.stream()
                         .filter(each ->
                                 each.action() instanceof Action.Schedule || each.action() instanceof Action.Cancel)
                         .map(each -> each.action().key())
+                        .filter(key -> !key.equals(except))
                         .distinct()
                         .map(managed.timers::get)
                         .filter(Objects::nonNull)

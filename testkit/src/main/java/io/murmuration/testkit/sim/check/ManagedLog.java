@@ -392,11 +392,10 @@ final class ManagedLog {
         } else if (awaits) {
             require(
                     upgrade.hasFailed()
+                            || (keepsWork() && scarceMemory)
                             || (keepsWork()
                                     && group.hasRows()
-                                    && (scarceMemory
-                                            || relationsDiffer()
-                                            || throwsInAny(entry, (Command<?>) timer.command()))),
+                                    && (relationsDiffer() || throwsInAny(entry, (Command<?>) timer.command()))),
                     Invariant.TIMER_ONCE,
                     () -> entry.id() + " parks " + timer + " as " + waitsFor + " without a cause.");
         } else {
