@@ -130,8 +130,8 @@ public sealed interface SnapshotsMessage permits SnapshotsMessage.Local, PurgeSt
      */
     record Install(EntryId last, Members members, Object image) implements ToLog {}
 
-    /** A follower is pulling a snapshot of this node, so Log must retain the entries after it. */
-    record Pulled(Peer follower, long index) implements ToLog {}
+    /** A follower has pulled a fraction of a snapshot of this node, so Log must retain the entries after it. */
+    record Pulled(Peer follower, long index, double fraction) implements ToLog {}
 
     /** Messages from Snapshots to the Machine of the same replica. */
     sealed interface ToMachine extends MachineMessage {}

@@ -68,7 +68,7 @@ public final class Transfer {
             } else if (effect instanceof Effect.Load load) {
                 held(holder.loaded(load.id(), bytes, situation.now));
             } else if (effect instanceof Effect.Pulled pulled) {
-                situation.leader().pulled(pulled.follower(), pulled.index(), situation.now);
+                situation.leader().pulled(pulled.follower(), pulled.index(), 0, situation.now);
             }
         }
     }

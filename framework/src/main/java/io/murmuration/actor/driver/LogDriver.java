@@ -142,7 +142,7 @@ public final class LogDriver {
         } else if (message instanceof SnapshotsMessage.Install m) {
             return core.install(m.last(), m.members(), m.image(), now);
         } else if (message instanceof SnapshotsMessage.Pulled m) {
-            return core.pulled(m.follower(), m.index(), now);
+            return core.pulled(m.follower(), m.index(), m.fraction(), now);
         } else if (message instanceof LogMessage.Unaddressed m) {
             return core.unaddressed(m.session(), m.outcome());
         }

@@ -364,7 +364,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     @Override
     public void pulled(Effect.Pulled effect) {
-        host.toLog(new SnapshotsMessage.Pulled(effect.follower(), effect.index()));
+        host.toLog(new SnapshotsMessage.Pulled(effect.follower(), effect.index(), core.fractionOf(effect)));
     }
 
     @Override

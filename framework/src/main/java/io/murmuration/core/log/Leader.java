@@ -390,7 +390,7 @@ final class Leader {
     void flush(long now) {
         while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin(now)) {
             if (!state.dryRuns() || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
-                append(takeBatch(Integer.MAX_VALUE), now);
+                append(takeBatch(replication.throttle().batchBytes(now), Integer.MAX_VALUE), now);
             } else if (dryRun.isWaiting() || rollout.holdsBack()) {
                 return;
             } else if (dryRun.addsResults()
@@ -398,7 +398,8 @@ final class Leader {
                 dryRun.postpone(state.settings().timeoutNanos(), now);
                 return;
             } else {
-                List<Entry> next = proposals.peek(state.tail().lastIndex(), term, BATCH_BYTES, DryRunGate.ENTRIES_MAX);
+                long bytesMax = replication.throttle().batchBytes(now);
+                List<Entry> next = proposals.peek(state.tail().lastIndex(), term, bytesMax, DryRunGate.ENTRIES_MAX);
                 state.emit(new Effect.RunDry(dryRun.request(next, rollout.voters(now))));
                 dryRun.expectBy(
                         Deadline.after(now, DRY_RUN_TIMEOUTS * state.settings().timeoutNanos()));
@@ -420,13 +421,13 @@ final class Leader {
         } else if (result.successors() != null) {
             rollout.deferred(result.successors(), now);
         } else {
-            append(DryRunGate.decided(takeBatch(result.count()), result), now);
+            append(DryRunGate.decided(takeBatch(BATCH_BYTES, result.count()), result), now);
         }
         flush(now);
     }
 
-    private List<Entry> takeBatch(int countMax) {
-        List<Entry> batch = proposals.take(state.tail().lastIndex(), term, BATCH_BYTES, countMax);
+    private List<Entry> takeBatch(long bytesMax, int countMax) {
+        List<Entry> batch = proposals.take(state.tail().lastIndex(), term, bytesMax, countMax);
         lastSize = proposals.isEmpty() ? batch.size() : 0;
         return batch;
     }
@@ -436,7 +437,7 @@ final class Leader {
      * barely depends on its size, and small batches would keep each other small.
      */
     private boolean mayBegin(long now) {
-        if (state.members().deleted()) {
+        if (state.members().deleted() || !replication.throttle().admits(now)) {
             return false;
         }
         return batches.admits(now) || (batches.size() < BATCHES_MAX && proposals.size() >= lastSize);
@@ -471,8 +472,15 @@ final class Leader {
     }
 
     /** Records that a follower is pulling a snapshot of this node. */
-    void pulled(Peer peer, long snapshot, long now) {
-        replication.pulled(peer, snapshot, now);
+    void pulled(Peer peer, long snapshot, double fraction, long now) {
+        replication.pulled(peer, snapshot, fraction, now);
+        flushThrottled(now);
+    }
+
+    private void flushThrottled(long now) {
+        if (replication.throttle().resumes(now)) {
+            flush(now);
+        }
     }
 
     /** Evicted entries have been read back. */
@@ -510,6 +518,7 @@ final class Leader {
 
     void wake(long now) {
         replication.wake(now);
+        flushThrottled(now);
         coordinator.wake(now);
         activation.step(now);
         boolean retries = rollout.wake(now);

@@ -113,17 +113,30 @@ final class LogLimits {
     /** The lowest index after which the log may be retained for a follower. */
     long floor() {
         LogTail tail = state.tail();
-        // Without a stored commit index, a replay can evict nothing.
-        long limit = state.hasLineage() ? diskBytesMax : Math.min(diskBytesMax, bytesMax());
+        long limit = retainedBytesMax();
         long floor = tail.bytes() <= limit ? tail.base().index() : tail.indexBefore(tail.lastIndex(), limit);
         return tail.indexBytesAfter(floor) <= indexBytesMax()
                 ? floor
                 : tail.firstEvicted(index -> tail.indexBytesAfter(index) <= indexBytesMax());
     }
 
+    /** The size that the entries after an index can reach before {@link #floor} passes it. */
+    long retainableBytes(long index) {
+        long indexBytes = state.tail().indexBytesAfter(index);
+        double indexable = indexBytes == 0
+                ? Double.MAX_VALUE
+                : (double) indexBytesMax() / indexBytes * state.tail().bytesAfter(index);
+        return Math.max(1, Math.min(retainedBytesMax(), (long) indexable));
+    }
+
+    /** Without a stored commit index, a replay can evict nothing. */
+    private long retainedBytesMax() {
+        return state.hasLineage() ? diskBytesMax : Math.min(diskBytesMax, bytesMax());
+    }
+
     /** The setting that determines {@link #floor}. */
-    String floorSetting() {
-        return (state.tail().bytes() > diskBytesMax ? LogView.Limit.DISK : heapLimit()).setting();
+    String retentionSetting() {
+        return (retainableBytes(0) == diskBytesMax ? LogView.Limit.DISK : heapLimit()).setting();
     }
 
     /** The limit that a leader is closest to with this many more bytes. It refuses proposals that would exceed it. */

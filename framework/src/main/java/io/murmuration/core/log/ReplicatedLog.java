@@ -364,10 +364,10 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
-    /** Records that a follower is pulling this node's snapshot at the given index. */
-    public List<Effect> pulled(Peer peer, long index, long now) {
+    /** Records that a follower is pulling this node's snapshot at the given index, and has this fraction of it. */
+    public List<Effect> pulled(Peer peer, long index, double fraction, long now) {
         if (leader != null) {
-            leader.pulled(peer, index, now);
+            leader.pulled(peer, index, fraction, now);
         }
         return state.takeEffects();
     }

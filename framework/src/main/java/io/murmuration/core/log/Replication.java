@@ -55,6 +55,7 @@ final class Replication {
     private final long term;
     private final Epoch epoch;
     private final TreeMap<Peer, Progress> followers = new TreeMap<>();
+    private final WriteThrottle throttle;
     /** The number of incarnations tracked so far, by node name. */
     private final Map<String, Long> incarnations = new HashMap<>();
     /** Whether the group is quiescent. Idle followers then need no reminders, because Election notices restarts. */
@@ -67,6 +68,7 @@ final class Replication {
         this.state = state;
         this.epoch = epoch;
         this.term = epoch.term();
+        this.throttle = new WriteThrottle(state, followers.values(), now);
         // A node whose removal is not known to be committed may not have learned of it yet.
         addFollowers(state.decidedMembers(), now);
         addFollowers(state.members(), now);
@@ -115,6 +117,10 @@ final class Replication {
         followers.values().removeIf(progress -> progress.dismissed(LEAVING_TIMEOUTS * timeout(), now));
     }
 
+    WriteThrottle throttle() {
+        return throttle;
+    }
+
     /** A follower's progress, or null if it is not tracked. */
     @Nullable
     Progress progress(Peer peer) {
@@ -156,6 +162,7 @@ final class Replication {
 
     /** Called before the log grows, to record that caught-up followers fall behind. */
     void growing(long now) {
+        throttle.appended(now);
         for (Progress progress : followers.values()) {
             if (progress.match() >= state.tail().lastIndex()) {
                 progress.fellBehind(now);
@@ -201,6 +208,11 @@ final class Replication {
             pingAnswered(progress, now);
             return;
         }
+        if (progress.pulls()
+                && message.matched() > progress.match()
+                && message.matched() >= state.tail().base().index()) {
+            progress.refill().allowance().matched(progress.match(), message.matched(), state, now);
+        }
         if (progress.state() != Progress.State.SNAPSHOTTING) {
             progress.refill().matched(message.matched(), state, now);
         }
@@ -213,6 +225,7 @@ final class Replication {
         if (progress != null) {
             if (progress.piecesHeld(message, now)) {
                 state.countPieceProgress();
+                progress.refill().allowance().advanced(progress.match(), state, now);
             }
             feed(progress, now);
         }
@@ -338,7 +351,7 @@ final class Replication {
     }
 
     /** Records that a follower is pulling a snapshot, so that the entries after it are retained. */
-    void pulled(Peer peer, long snapshot, long now) {
+    void pulled(Peer peer, long snapshot, double fraction, long now) {
         Progress progress = followers.get(peer);
         if (progress != null) {
             if (snapshot != progress.refill().snapshot()
@@ -346,6 +359,7 @@ final class Replication {
                 progress.refill().overtaken();
             }
             progress.pulled(snapshot, state.tail().lastIndex(), now);
+            progress.refill().allowance().pulled(snapshot, fraction, state, now);
         }
     }
 
@@ -388,7 +402,8 @@ final class Replication {
         }
         if (pin >= state.tail().base().index() && progress.refill().reportOverflow()) {
             state.emit(new Effect.Warn(progress.peer() + " needs the log after index " + pin + ", which has outgrown "
-                    + state.limits().floorSetting() + ", so it will need a newer snapshot. If this recurs, raise that"
+                    + state.limits().retentionSetting()
+                    + ", so it will need a newer snapshot. If this recurs, raise that"
                     + " limit, reduce the load, or give that node a faster link or disk."));
         }
         return CompactedPrefix.NO_PIN;
@@ -411,7 +426,7 @@ final class Replication {
     }
 
     long wakeAt() {
-        long at = Deadline.NEVER;
+        long at = throttle.wakeAt();
         for (Progress progress : followers.values()) {
             at = Deadline.earlier(at, progress.retryAt(timeout()));
             at = Deadline.earlier(at, reminderAt(progress));

@@ -39,7 +39,7 @@ final class SnapshotSender {
     private final Map<Peer, SnapshotPull> waiting = new LinkedHashMap<>();
     /** The receivers of {@code served}, the most recent requester last. */
     private final Map<Peer, Cursor> cursors = new LinkedHashMap<>();
-    /** The progress of current and past receivers. Used only for status text. */
+    /** The progress of current and past receivers. */
     private final Map<Peer, Served> progress = new LinkedHashMap<>();
 
     private @Nullable SnapshotId loading;
@@ -145,6 +145,13 @@ final class SnapshotSender {
             note(new Served(from, id.index(), known.size(), known.size()));
         }
         out.emit(new Effect.Pulled(from, id.index()));
+    }
+
+    double fractionOf(Effect.Pulled pull) {
+        Served known = progress.get(pull.follower());
+        return known == null || known.index() != pull.index()
+                ? 0
+                : Math.min(1, (double) known.received() / known.size());
     }
 
     List<Served> view() {

@@ -421,6 +421,11 @@ public final class Snapshots {
         return requester == null ? at : Deadline.earlier(at, requester.askAt());
     }
 
+    /** {@return how far a follower's download has come, from 0 to 1} */
+    public double fractionOf(Effect.Pulled pull) {
+        return sender.fractionOf(pull);
+    }
+
     /**
      * {@return the progress of the snapshot transfers}
      *

@@ -454,7 +454,7 @@ class SnapshotsActorTest {
         Blocks bytes = bytes(image);
         assertThat(other.receiveMessage())
                 .isEqualTo(new Wire(GROUP, SELF, new SnapshotChunk(held.id(), 3, bytes.slice(3, bytes.size()), true)));
-        log.expectMessage(new SnapshotsMessage.Pulled(N2, 5));
+        log.expectMessage(new SnapshotsMessage.Pulled(N2, 5, 3.0 / bytes.size()));
     }
 
     @Test
@@ -491,7 +491,7 @@ class SnapshotsActorTest {
         wire(snapshots, new SnapshotPull(held.id(), 0));
 
         assertThat(other.receiveMessage().body()).isEqualTo(new SnapshotGone(held.id()));
-        log.expectMessage(new SnapshotsMessage.Pulled(N2, 5));
+        log.expectMessage(new SnapshotsMessage.Pulled(N2, 5, 0));
         log.expectMessage(new SnapshotsMessage.Lost(held.id()));
     }
 

@@ -105,12 +105,12 @@ class LogChangeStoriesTest {
     @Test
     void removedMemberDoesNotBlockLogCompaction() {
         ChangeRig rig = ChangeRig.leading(new LogSettings(Logs.T, 64 << 20, 0, false), THREE);
-        rig.perform(rig.log.pulled(peer("b"), 1, rig.now));
+        rig.perform(rig.log.pulled(peer("b"), 1, 0, rig.now));
         rig.orders(new RemoveMembers(List.of("b")));
         rig.acks("a");
         rig.acks("a");
         long last = rig.log.commit();
-        rig.perform(rig.log.pulled(peer("b"), 1, rig.now));
+        rig.perform(rig.log.pulled(peer("b"), 1, 0, rig.now));
         rig.perform(rig.log.applied(last));
 
         rig.perform(rig.log.compact(held(last), rig.now));

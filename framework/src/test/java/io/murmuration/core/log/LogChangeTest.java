@@ -343,7 +343,7 @@ class LogChangeTest {
 
         rig.passes(Duration.ofMinutes(3), () -> {
             rig.acks("a", "b");
-            rig.perform(rig.log.pulled(peer("c"), 1, rig.now));
+            rig.perform(rig.log.pulled(peer("c"), 1, 0, rig.now));
         });
 
         assertThat(rig.inForce().learners()).containsExactly(peer("c"));

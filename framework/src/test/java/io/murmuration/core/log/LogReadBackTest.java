@@ -30,7 +30,7 @@ class LogReadBackTest {
         rig.now += T;
         rig.perform(rig.log.wake(rig.now));
         rig.from("a", new LogRpc.Mismatched(1, Logs.sentAppend(rig.effects, "a").sequence(), EntryId.NONE));
-        rig.perform(rig.log.pulled(Logs.peer("a"), index, rig.now));
+        rig.perform(rig.log.pulled(Logs.peer("a"), index, 0, rig.now));
         rig.effects.clear();
         return index;
     }
@@ -125,7 +125,7 @@ class LogReadBackTest {
             rig.write(50, BYTES);
             assertThat(rig.log.retainedBytes()).isLessThan(3 * HEAP + 2 * BYTES);
             rig.snapshot(LARGE);
-            rig.perform(rig.log.pulled(Logs.peer("a"), index, rig.now));
+            rig.perform(rig.log.pulled(Logs.peer("a"), index, 0, rig.now));
         }
 
         assertThat(Logs.answers(rig.effects)).isEmpty();

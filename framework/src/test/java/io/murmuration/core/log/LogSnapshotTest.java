@@ -207,7 +207,7 @@ class LogSnapshotTest {
     void keepsTheEntriesAfterASnapshotThatIsBeingPulled() {
         ReplicatedLog log = leaderThatDropped(3);
         mismatch(log, "a", EntryId.NONE, 0);
-        log.pulled(peer("a"), 3, 0);
+        log.pulled(peer("a"), 3, 0, 0);
         commitAll(log);
 
         log.compact(held(5, 1), 1);
@@ -222,7 +222,7 @@ class LogSnapshotTest {
     void withoutAStoredCommitIndexEntriesAreRetainedOnlyUpToTheHeapLimit() {
         ReplicatedLog log = leaderThatDropped(3, 600);
         mismatch(log, "a", EntryId.NONE, 0);
-        log.pulled(peer("a"), 3, 0);
+        log.pulled(peer("a"), 3, 0, 0);
         commitAll(log);
         log.compact(held(5, 1), 1);
 
@@ -238,7 +238,7 @@ class LogSnapshotTest {
     void keepsTheLogUntilTheFollowerHasCaughtUpWithWhatWasWrittenMeanwhile() {
         ReplicatedLog log = leaderThatDropped(3);
         long sequence = offer(mismatch(log, "a", EntryId.NONE, 0)).sequence();
-        log.pulled(peer("a"), 3, 0);
+        log.pulled(peer("a"), 3, 0, 0);
         commitAll(log);
         log.receive(peer("a"), new Matched(2, sequence, 3), 1);
 
@@ -255,12 +255,12 @@ class LogSnapshotTest {
     void aNeedlessPullOfANewerSnapshotDoesNotReleaseTheEntriesThatAreBeingSent() {
         ReplicatedLog log = leaderThatDropped(3);
         long sequence = offer(mismatch(log, "a", EntryId.NONE, 0)).sequence();
-        log.pulled(peer("a"), 3, 0);
+        log.pulled(peer("a"), 3, 0, 0);
         commitAll(log);
         log.compact(held(5, 1), 1);
         log.receive(peer("a"), new Matched(2, sequence, 3), 1);
 
-        log.pulled(peer("a"), 5, 2);
+        log.pulled(peer("a"), 5, 0, 2);
         log.compact(held(6, 2), 2);
 
         assertThat(log.base()).isEqualTo(id(3, 1));
@@ -282,7 +282,7 @@ class LogSnapshotTest {
         commitAll(log);
         log.compact(held(4, 1), T);
         log.compact(held(5, 1), 2 * T);
-        log.pulled(peer("a"), 3, 2 * T);
+        log.pulled(peer("a"), 3, 0, 2 * T);
         log.receive(peer("a"), new Mismatched(2, sequence, EntryId.NONE), 2 * T);
 
         log.compact(held(6, 2), 2 * T);
@@ -297,7 +297,7 @@ class LogSnapshotTest {
     void followerThatRepliesButDoesNotPullDoesNotBlockCompaction() {
         ReplicatedLog log = leaderThatDropped(3);
         mismatch(log, "a", EntryId.NONE, 0);
-        log.pulled(peer("a"), 3, 0);
+        log.pulled(peer("a"), 3, 0, 0);
         commitAll(log);
         long later = Replication.PULL_TIMEOUTS * T;
         long sequence = offer(log.wake(later)).sequence();
@@ -325,7 +325,7 @@ class LogSnapshotTest {
     void snapshotPullByACaughtUpFollowerDoesNotBlockCompaction() {
         ReplicatedLog log = leaderThatDropped(3);
         log.receive(peer("a"), new Matched(2, 1, 6), 0);
-        log.pulled(peer("a"), 3, 0);
+        log.pulled(peer("a"), 3, 0, 0);
         commitAll(log);
         log.receive(peer("a"), new Matched(2, 2, 6), 1);
 
