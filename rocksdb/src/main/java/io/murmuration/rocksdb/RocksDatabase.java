@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
@@ -26,7 +27,8 @@ final class RocksDatabase implements TableEngine.Database {
 
     private final RocksDB db;
     private final OpenFiles files;
-    private final FullCompaction compaction;
+    private final ManualCompaction compaction;
+    private final Sweeper sweeper;
     final long slowStepNanos;
     private final EmptyRanges empty = new EmptyRanges();
     private final LevelSizing levels = new LevelSizing();
@@ -39,7 +41,8 @@ final class RocksDatabase implements TableEngine.Database {
         this.files = files;
         this.slowStepNanos = slowStepNanos;
         this.db = db;
-        this.compaction = new FullCompaction(db);
+        this.compaction = new ManualCompaction(db);
+        this.sweeper = new Sweeper(db, compaction);
     }
 
     static TableFailed failure(RocksDBException cause) {
@@ -132,6 +135,46 @@ final class RocksDatabase implements TableEngine.Database {
             levels.adjust(db);
             db.flush(waiting);
             checkpoint.createCheckpoint(directory.toString());
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void renew(Path checkpoint, Path scratch) throws IOException {
+        if (!CheckpointRenewal.isWorthwhile(checkpoint, db)) {
+            return;
+        }
+        try (Checkpoint later = Checkpoint.create(db)) {
+            later.createCheckpoint(scratch.toString());
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+        for (CheckpointRenewal.Step step : CheckpointRenewal.steps(checkpoint, scratch)) {
+            step.run();
+        }
+    }
+
+    @Override
+    public long storedBytes() {
+        try {
+            Map<String, String> sums = db.getMapProperty("rocksdb.aggregated-table-properties");
+            return Long.parseLong(sums.getOrDefault("raw_key_size", "0"))
+                    + Long.parseLong(sums.getOrDefault("raw_value_size", "0"));
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public void beginSweep() {
+        sweeper.begin();
+    }
+
+    @Override
+    public TableEngine.Sweep sweep(long rowBytes) {
+        try {
+            return sweeper.step(rowBytes);
         } catch (RocksDBException e) {
             throw failure(e);
         }

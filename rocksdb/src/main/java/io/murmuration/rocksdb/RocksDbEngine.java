@@ -10,6 +10,9 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
@@ -56,6 +59,11 @@ public final class RocksDbEngine implements TableEngine {
     private final Statistics statistics;
     private final Options creating;
     private final Options opening;
+    private final ScheduledExecutorService background = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "murmuration-table-space");
+        thread.setDaemon(true);
+        return thread;
+    });
     private boolean closed;
 
     /**
@@ -106,6 +114,7 @@ public final class RocksDbEngine implements TableEngine {
                 .setMaxBytesForLevelBase(LevelSizing.BYTES_MIN)
                 .setTargetFileSizeBase(8 * MIB)
                 .setTargetFileSizeMultiplier(2)
+                .setMaxCompactionBytes(Sweeper.STEP_BYTES)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors() / 2))
                 .setMaxOpenFiles(OpenFiles.SHARE_MIN)
                 // Each part of the cache of open files would round its share up.
@@ -181,6 +190,13 @@ public final class RocksDbEngine implements TableEngine {
     }
 
     @Override
+    public synchronized void schedule(Runnable task, long delayMillis) {
+        if (!closed) {
+            var unused = background.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    @Override
     public synchronized CacheUse cacheUse() {
         return closed
                 ? CacheUse.NONE
@@ -193,6 +209,7 @@ public final class RocksDbEngine implements TableEngine {
     @Override
     public synchronized void close() {
         closed = true;
+        background.shutdownNow();
         creating.close();
         opening.close();
         statistics.close();

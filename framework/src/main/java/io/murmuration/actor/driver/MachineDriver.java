@@ -62,6 +62,7 @@ public final class MachineDriver implements Port {
     private final @Nullable ResultTracker results;
     private final @Nullable StateHashSchedule stateHashes;
     private final HashExchange exchange;
+    private final ShrinkWatch shrinkage = new ShrinkWatch();
     private boolean loggedSkipped;
     private boolean checkedRows;
     private long obsoleteUntil;
@@ -181,6 +182,10 @@ public final class MachineDriver implements Port {
             scan.wake();
         }
         timer.ensure(scan.wakeAt());
+        if (shrinkage.isDue(core.appliedState().table(), host.nanos())) {
+            perform(core.snapshotNow());
+        }
+        timer.ensure(shrinkage.wakeAt());
         if (stateHashes != null) {
             if (message instanceof MachineMessage.Wake) {
                 stateHashes.wake();

@@ -11,6 +11,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,20 +21,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class OpenTable implements TableFiles.Table {
     private final TableEngine.Database database;
-    private final Function<TableEngine.Database, String> checkpoints;
+    private final TableDirectory directory;
+    private final SpaceReclaimer reclaimer;
     private final Consumer<Runnable> afterClose;
     private final Runnable closer = this::close;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final Set<RowCursor> cursors = ConcurrentHashMap.newKeySet();
+    private final Object writing = new Object();
     private boolean closed;
+
+    /** The checkpoint that has the same rows, or null. Guarded by {@link #writing}. */
+    private @Nullable String checkpoint;
 
     /** {@code afterClose} receives {@link #closer}. */
     OpenTable(
             TableEngine.Database database,
-            Function<TableEngine.Database, String> checkpoints,
+            @Nullable String checkpoint,
+            TableDirectory directory,
+            TableEngine engine,
             Consumer<Runnable> afterClose) {
         this.database = database;
-        this.checkpoints = checkpoints;
+        this.checkpoint = checkpoint;
+        this.directory = directory;
+        this.reclaimer = new SpaceReclaimer(this, engine, checkpoint != null);
         this.afterClose = afterClose;
     }
 
@@ -120,6 +130,9 @@ final class OpenTable implements TableFiles.Table {
 
     @Override
     public void write(List<Row> rows) {
+        synchronized (writing) {
+            checkpoint = null;
+        }
         whileOpen(() -> {
             database.write(rows);
             return true;
@@ -139,7 +152,36 @@ final class OpenTable implements TableFiles.Table {
 
     @Override
     public String checkpoint() {
-        return whileOpen(() -> checkpoints.apply(database));
+        String name = use(directory::checkpoint);
+        synchronized (writing) {
+            checkpoint = name;
+        }
+        return name;
+    }
+
+    @Override
+    public void holds(long rowBytes) {
+        reclaimer.holds(rowBytes);
+    }
+
+    @Override
+    public void reclaim(BooleanSupplier pinned, LongConsumer resized) {
+        reclaimer.start(pinned, resized);
+    }
+
+    <T> T use(Function<TableEngine.Database, T> call) {
+        return whileOpen(() -> call.apply(database));
+    }
+
+    /** Returns false if no checkpoint has the current rows. */
+    boolean renewCheckpoint() {
+        // In the order in which the directory takes these locks when it closes this table.
+        synchronized (directory) {
+            synchronized (writing) {
+                String name = checkpoint;
+                return name != null && use(open -> directory.renew(open, name));
+            }
+        }
     }
 
     @Override

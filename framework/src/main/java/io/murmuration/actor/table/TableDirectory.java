@@ -75,7 +75,7 @@ public final class TableDirectory implements TableFiles {
 
     @Override
     public Table create() {
-        return perform(() -> open(work -> engine().create(work)));
+        return perform(() -> open(null, work -> engine().create(work)));
     }
 
     @Override
@@ -86,7 +86,7 @@ public final class TableDirectory implements TableFiles {
             if (!Files.isDirectory(source)) {
                 throw TableFailed.corrupt(source + " is missing", null);
             }
-            return open(work -> present.openCopy(source, work, writable));
+            return open(checkpoint, work -> present.openCopy(source, work, writable));
         });
     }
 
@@ -106,7 +106,7 @@ public final class TableDirectory implements TableFiles {
         TableEngine.Database open(Path work) throws IOException;
     }
 
-    private Table open(Opener opener) throws IOException {
+    private Table open(@Nullable String checkpoint, Opener opener) throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
             fsync(directory.resolve(".."));
@@ -114,7 +114,7 @@ public final class TableDirectory implements TableFiles {
         }
         Path work = Files.createDirectory(directory.resolve(UUID.randomUUID() + WORK));
         try {
-            OpenTable table = new OpenTable(opener.open(work), this::checkpoint, closer -> {
+            OpenTable table = new OpenTable(opener.open(work), checkpoint, this, engine(), closer -> {
                 closers.remove(closer);
                 deleteLeftover(work);
             });
@@ -127,7 +127,7 @@ public final class TableDirectory implements TableFiles {
     }
 
     /** Takes no lock, because {@link #close} waits for it while holding one. */
-    private String checkpoint(TableEngine.Database database) {
+    String checkpoint(TableEngine.Database database) {
         String id = UUID.randomUUID().toString();
         Path unfinished = directory.resolve(id + WORK);
         try {
@@ -138,6 +138,22 @@ public final class TableDirectory implements TableFiles {
         } catch (IOException e) {
             throw TableFailed.disk(e.toString(), e);
         }
+    }
+
+    /** Returns false if the checkpoint has been deleted. */
+    boolean renew(TableEngine.Database database, String checkpoint) {
+        return perform(() -> {
+            if (!Files.isDirectory(directory.resolve(checkpoint))) {
+                return false;
+            }
+            Path scratch = directory.resolve(UUID.randomUUID() + WORK);
+            try {
+                database.renew(directory.resolve(checkpoint), scratch);
+                return true;
+            } finally {
+                deleteLeftover(scratch);
+            }
+        });
     }
 
     @Override
@@ -265,8 +281,8 @@ public final class TableDirectory implements TableFiles {
         return entries;
     }
 
-    /** Windows cannot open a directory. */
-    private static void fsync(Path path) throws IOException {
+    /** Makes a directory's entries durable, except on Windows, which cannot open one. */
+    public static void fsync(Path path) throws IOException {
         if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             try (FileChannel channel = FileChannel.open(path)) {
                 channel.force(true);

@@ -19,7 +19,35 @@ public interface TableEngine extends AutoCloseable {
 
         /** Makes {@link #compact} fail soon, now and from now on. */
         void cancelCompaction();
+
+        /** The size of the rows in its files before compression, including deleted and overwritten ones. */
+        long storedBytes();
+
+        /** Makes {@link #sweep} drop all rows that have been deleted or overwritten so far. */
+        void beginSweep();
+
+        /** Compacts a few files, if there is room. {@code rowBytes} is the size of the live rows. */
+        Sweep sweep(long rowBytes);
+
+        /**
+         * Gives a checkpoint the current files, if that frees enough space. Nothing may have been written since that
+         * checkpoint. It has the same rows at every moment, so a crash does no harm.
+         *
+         * @param scratch a directory that does not exist, and that the caller deletes
+         */
+        void renew(Path checkpoint, Path scratch) throws IOException;
     }
+
+    /** What remains to be compacted. */
+    enum Sweep {
+        MORE,
+        /** It waits for room or for a cursor, or the engine is compacting by itself. */
+        LATER,
+        DONE
+    }
+
+    /** Runs a task after a delay, unless the engine is closed by then. One task runs at a time. */
+    void schedule(Runnable task, long delayMillis);
 
     /**
      * The use of the engine's memory.

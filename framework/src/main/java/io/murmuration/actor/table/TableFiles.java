@@ -3,6 +3,8 @@ package io.murmuration.actor.table;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /**
  * The table directory of a group, for one run of its replica. Only <i>sources</i> outlast the run: checkpoints, and the
@@ -14,6 +16,17 @@ public interface TableFiles extends AutoCloseable {
     interface Table extends RowStore {
         /** Makes all writes so far durable in a new source, and returns its name. */
         String checkpoint();
+
+        /** Records the size of the live rows, after they have been opened or written. */
+        default void holds(long rowBytes) {}
+
+        /**
+         * Frees the space of dead rows in the background, until the next write. No table or source changes its rows.
+         *
+         * @param pinned whether a transfer or backup keeps the old files, so that compacting would only take space
+         * @param resized receives the new {@link #diskBytes}
+         */
+        default void reclaim(BooleanSupplier pinned, LongConsumer resized) {}
     }
 
     /** A source whose name ends with {@link TableEnvelope#FILE_SUFFIX}. */

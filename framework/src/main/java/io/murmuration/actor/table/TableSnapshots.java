@@ -210,6 +210,7 @@ public final class TableSnapshots implements AutoCloseable {
         } else {
             disk.open(source, index);
         }
+        disk.holds(envelope.rowBytes());
         return empty.over(disk, envelope.rows(), envelope.rowBytes());
     }
 
@@ -281,6 +282,7 @@ public final class TableSnapshots implements AutoCloseable {
     TableImport.Result finishImport(TableEnvelope envelope, WorkingTable disk) {
         // The entries of a successor are folded while its head is decoded, and must find every row.
         disk.endImport();
+        disk.holds(envelope.rowBytes());
         // Those entries may also write rows, so the checkpoint comes first. Until its index is known, it is kept.
         String[] checkpoint = {""};
         Image<?> image;
@@ -312,6 +314,9 @@ public final class TableSnapshots implements AutoCloseable {
     /** The log is based on a snapshot at or above this index, so the earlier ones are being deleted. */
     public void deleteBelow(long index) {
         sources.deleteBelow(index);
+        synchronized (working) {
+            working.forEach(table -> table.reclaim(() -> sources.isReadBelow(Long.MAX_VALUE)));
+        }
     }
 
     /** Like {@link #deleteBelow}. Returns whether no transfer or backup still keeps older rows on the disk. */

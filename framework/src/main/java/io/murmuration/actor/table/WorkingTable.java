@@ -8,6 +8,7 @@ import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,6 +36,7 @@ final class WorkingTable implements Backing {
 
     private volatile long writingIndex;
     private volatile long writtenIndex;
+    private volatile long writtenRowBytes;
     private volatile boolean imported;
     private volatile long diskBytes;
     private volatile @Nullable TableFailed failure;
@@ -85,7 +87,27 @@ final class WorkingTable implements Backing {
             changed.changesAfter(writtenIndex, this::add);
             return writeBatch();
         });
+        holds(changed.rowBytes());
         writtenIndex = writingIndex;
+    }
+
+    /** Records the size of the rows that have been opened, imported or written. */
+    void holds(long rowBytes) {
+        Objects.requireNonNull(table).holds(rowBytes);
+        writtenRowBytes = rowBytes;
+    }
+
+    /** See {@link TableFiles.Table#reclaim}. */
+    void reclaim(BooleanSupplier pinned) {
+        TableFiles.Table open = table;
+        if (open != null) {
+            open.reclaim(pinned, bytes -> diskBytes = bytes);
+        }
+    }
+
+    @Override
+    public long writtenRowBytes() {
+        return writtenRowBytes;
     }
 
     /** Makes the rows durable as those at a log index, and returns the checkpoint's name. */

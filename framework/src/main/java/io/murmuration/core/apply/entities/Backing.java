@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  * Reads may block, and throw {@link TableFailed}. Thread-safe.
  */
 public interface Backing {
+    /** Whether rows have lost enough of their size to justify a snapshot and a compaction. */
+    static boolean hasShrunk(long bytesBefore, long bytes) {
+        return bytesBefore - bytes >= Math.max(256 << 10, bytesBefore / 16);
+    }
+
     /** Returns a row's value, or {@code Row.DELETED}. */
     byte[] get(byte[] key);
 
@@ -31,6 +36,9 @@ public interface Backing {
 
     /** The index of the latest table whose changes are all written. */
     long writtenIndex();
+
+    /** The size of the live rows at that index. */
+    long writtenRowBytes();
 
     /** The heap that changes may take before a snapshot is due. */
     long changesBytesMax();

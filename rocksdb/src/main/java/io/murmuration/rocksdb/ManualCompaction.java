@@ -11,15 +11,17 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
-/** Rewrites all files of a database, so that none holds a deleted or overwritten row. Thread-safe. */
-final class FullCompaction {
+/** Rewrites files of a database without their deleted and overwritten rows. Thread-safe. */
+final class ManualCompaction {
     /** No row has this key. */
     private static final byte[] UNUSED_KEY = {-1, -1, -1};
 
@@ -33,27 +35,45 @@ final class FullCompaction {
 
     private boolean cancelled;
 
-    FullCompaction(RocksDB db) {
+    ManualCompaction(RocksDB db) {
         this.db = db;
     }
 
-    /** Returns a test for whether the old files are gone. */
+    /** Rewrites all files, and returns a test for whether the old ones are gone. */
     BooleanSupplier run() {
-        try (CompactRangeOptions all = new CompactRangeOptions()) {
-            begin(all.setExclusiveManualCompaction(false)
-                    .setAllowWriteStall(true)
-                    .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce));
-            try {
-                db.compactRange(db.getDefaultColumnFamily(), null, null, all);
-            } finally {
-                end(all);
-            }
+        compact(null, BottommostLevelCompaction.kForce);
+        try {
             replaceManifest();
         } catch (RocksDBException e) {
-            throw isCancelled() ? TableFailed.closed() : RocksDatabase.failure(e);
+            throw failure(e);
         }
+
         Set<String> old = unusedFiles();
         return () -> Collections.disjoint(old, unusedFiles());
+    }
+
+    /** Merges the files that span a key into the last level, one level after the other. */
+    void runAt(byte[] key) {
+        compact(key, BottommostLevelCompaction.kForceOptimized);
+    }
+
+    private void compact(byte @Nullable [] key, BottommostLevelCompaction lastLevel) {
+        try (CompactRangeOptions options = new CompactRangeOptions()) {
+            begin(options.setExclusiveManualCompaction(false)
+                    .setAllowWriteStall(true)
+                    .setBottommostLevelCompaction(lastLevel));
+            try {
+                db.compactRange(db.getDefaultColumnFamily(), key, key, options);
+            } finally {
+                end(options);
+            }
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    private TableFailed failure(RocksDBException cause) {
+        return isCancelled() ? TableFailed.closed() : RocksDatabase.failure(cause);
     }
 
     private synchronized void begin(CompactRangeOptions options) {

@@ -1,0 +1,154 @@
+package io.murmuration.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.actor.table.TableDirectory;
+import io.murmuration.actor.table.TableEngine;
+import io.murmuration.actor.table.TableFiles;
+import io.murmuration.core.model.table.Row;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("extended")
+final class ShrinkingTableTest {
+    private static final int LENGTH = 20_000;
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    private final RocksDbEngine engine = new RocksDbEngine(64 << 20);
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void close() {
+        engine.close();
+    }
+
+    private static Row row(int number, int length) {
+        byte[] value = new byte[length];
+        new Random(number).nextBytes(value);
+        return new Row(ByteBuffer.allocate(Integer.BYTES).putInt(number).array(), value);
+    }
+
+    private static List<Row> rows(int from, int until, int length) {
+        return IntStream.range(from, until)
+                .mapToObj(number -> row(number, length))
+                .toList();
+    }
+
+    private static long bytes(List<Path> files) {
+        return files.stream().mapToLong(file -> file.toFile().length()).sum();
+    }
+
+    private List<Path> filesOf(String checkpoint) {
+        return LocalCluster.entries(folder.resolve(checkpoint), ".sst");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "10, false", "0, true"})
+    void theCheckpointReleasesDeletedAndShortenedRows(int length, boolean restarts) {
+        try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table table = files.create();
+            table.write(rows(0, 50, LENGTH));
+            table.holds(50L * LENGTH);
+            table.checkpoint();
+            table.write(rows(1, 50, length));
+            String checkpoint = table.checkpoint();
+            table = restarts ? files.copyOf(checkpoint, true) : table;
+            table.holds(LENGTH + 49L * length);
+            assertThat(bytes(filesOf(checkpoint))).isGreaterThan(50L * LENGTH);
+
+            table.reclaim(() -> false, size -> {});
+
+            await().atMost(LONG).until(() -> bytes(filesOf(checkpoint)) < 2 * LENGTH);
+            TableFiles.Table copy = files.copyOf(checkpoint, false);
+            assertThat(copy.get(row(0, 0).key())).isEqualTo(row(0, LENGTH).value());
+            assertThat(copy.get(row(7, 0).key())).isEqualTo(row(7, length).value());
+        }
+    }
+
+    @Test
+    void laterWritesNeverReachTheCheckpoint() {
+        try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table table = files.create();
+            table.write(rows(0, 50, LENGTH));
+            table.holds(50L * LENGTH);
+            String checkpoint = table.checkpoint();
+            table.write(rows(0, 50, 0));
+            table.holds(0);
+            CompletableFuture<Long> compacted = new CompletableFuture<>();
+
+            table.reclaim(() -> false, compacted::complete);
+
+            assertThat(compacted).succeedsWithin(LONG).isEqualTo(0L);
+            assertThat(files.copyOf(checkpoint, false).get(row(7, 0).key())).hasSize(LENGTH);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aCheckpointOpensAfterEachStepOfItsRenewal(boolean newManifest) throws IOException {
+        Path checkpoint = folder.resolve("checkpoint");
+        try (TableEngine.Database table = engine.create(folder.resolve("table"))) {
+            table.write(rows(0, 5, 10));
+            table.checkpoint(folder.resolve("first"));
+            table.write(rows(1, 5, 0));
+            table.checkpoint(checkpoint);
+            table.beginSweep();
+            assertThat(table.sweep(10)).isEqualTo(TableEngine.Sweep.MORE);
+            if (newManifest) {
+                table.compact();
+            }
+            table.checkpoint(folder.resolve("later"));
+        }
+        for (CheckpointRenewal.Step step : CheckpointRenewal.steps(checkpoint, folder.resolve("later"))) {
+            step.run();
+            try (TableEngine.Database copy = engine.openCopy(checkpoint, Files.createTempDirectory(folder, ""), true)) {
+                assertThat(copy.get(row(0, 0).key())).isEqualTo(row(0, 10).value());
+                assertThat(copy.get(row(1, 0).key())).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void scatteredDeletionsAreCompactedInSmallSteps() throws IOException {
+        try (TableEngine.Database table = engine.create(folder.resolve("table"))) {
+            for (int from = 0; from < 12_000; from += 100) {
+                table.write(rows(from, from + 100, LENGTH));
+            }
+            table.checkpoint(folder.resolve("full"));
+            table.write(IntStream.range(0, 3_000)
+                    .mapToObj(number -> row(4 * number, 0))
+                    .toList());
+            table.checkpoint(folder.resolve("last"));
+            await().atMost(LONG).until(() -> table.sweep(0) == TableEngine.Sweep.DONE);
+            table.beginSweep();
+
+            for (boolean more = true; more; ) {
+                List<Path> before = filesOf("table");
+                more = table.sweep(9_000L * LENGTH) != TableEngine.Sweep.DONE;
+                assertThat(bytes(filesOf("table").stream()
+                                .filter(file -> !before.contains(file))
+                                .toList()))
+                        .isLessThan(2 * Sweeper.STEP_BYTES);
+            }
+
+            assertThat(table.diskBytes()).isLessThan(9_200L * LENGTH);
+        }
+    }
+}
