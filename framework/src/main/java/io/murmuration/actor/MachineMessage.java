@@ -17,6 +17,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
+import io.murmuration.core.model.request.Source;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -114,8 +115,14 @@ public sealed interface MachineMessage
      * An effect's handler has succeeded.
      *
      * @param result the command that it returned, or null
+     * @param receiver the entry that has received a sent command, or null
      */
-    record Delivered(long attempt, @Nullable Encoded result) implements ForLeader {}
+    record Delivered(long attempt, @Nullable Encoded result, Source.@Nullable Dependency receiver)
+            implements ForLeader {
+        public Delivered(long attempt, @Nullable Encoded result) {
+            this(attempt, result, null);
+        }
+    }
 
     /**
      * An effect's handler has failed.

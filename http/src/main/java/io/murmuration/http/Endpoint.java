@@ -287,7 +287,11 @@ final class Endpoint {
                                 + " is applied. Send a new value for each command, and keep it for retries.");
             }
             return new Exchange.Options(
-                    key == null ? null : IdempotencyKeys.scoped(caller, key), timeout, false, KnownVersions.NONE);
+                    key == null ? null : IdempotencyKeys.scoped(caller, key),
+                    timeout,
+                    false,
+                    KnownVersions.NONE,
+                    caller);
         }
         KnownVersions known = kind == Operation.Kind.QUERY ? KnownVersions.ifNoneMatch(request) : KnownVersions.NONE;
         return new Exchange.Options(null, timeout, wait.isPresent() || !known.equals(KnownVersions.NONE), known);

@@ -5,6 +5,8 @@ import io.murmuration.GroupClient;
 import io.murmuration.Versioned;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.ClientDetails;
+import io.murmuration.machine.internal.FromCaller;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +24,12 @@ final class Exchange {
      * @param key the group's idempotency key
      * @param timeout of each wait; zero for none
      */
-    record Options(@Nullable String key, Duration timeout, boolean wantsVersion, KnownVersions known) {}
+    record Options(@Nullable String key, Duration timeout, boolean wantsVersion, KnownVersions known, String caller) {
+        /** For an anonymous caller, or a request without a command. */
+        Options(@Nullable String key, Duration timeout, boolean wantsVersion, KnownVersions known) {
+            this(key, timeout, wantsVersion, known, "");
+        }
+    }
 
     /** Ends a wait whose caller has closed the connection. If it has closed only its own half, it gets a response. */
     static final class CallerClosed extends CancellationException {
@@ -89,7 +96,10 @@ final class Exchange {
             outcome = Problem.Outcome.UNKNOWN;
         }
         String key = options.key();
-        return call(() -> key == null ? client.ask(command) : client.ask(key, command))
+        Command<R> asked = !options.caller().isEmpty() && client instanceof ClientDetails
+                ? new FromCaller<>(options.caller(), command)
+                : command;
+        return call(() -> key == null ? client.ask(asked) : client.ask(key, asked))
                 .thenApply(reply -> {
                     synchronized (this) {
                         outcome = Problem.Outcome.APPLIED;

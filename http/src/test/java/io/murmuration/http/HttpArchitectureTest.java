@@ -16,6 +16,7 @@ import io.murmuration.codec.json.BadValue;
 import io.murmuration.codec.json.TimeInput;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.machine.internal.ClientDetails;
+import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.spi.GroupHost;
 import io.murmuration.spi.HttpMemory;
@@ -45,6 +46,7 @@ final class HttpArchitectureTest {
                                 TimeInput.class,
                                 BadValue.class,
                                 ClientDetails.class,
+                                FromCaller.class,
                                 RefusalCause.class,
                                 ClientFeed.class,
                                 FeedCursor.class,

@@ -146,7 +146,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         }
     }
 
-    /** No entity may see an index, a term or a time go back. */
+    /** No entity may see an index, a term or a time go back, and no pending command may depend on a later entry. */
     private static Item.Shard later(Item.Shard one, Item.Shard other) {
         return new Item.Shard(
                 new EntryId(

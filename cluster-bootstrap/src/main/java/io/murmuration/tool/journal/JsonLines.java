@@ -9,12 +9,15 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.internal.SchemaChange;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Prints entries and records as JSON, one object per line. */
 record JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) implements EntryWalk.Sink {
@@ -61,6 +64,7 @@ record JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) implement
             line.put("type", "effect-completed");
             line.put("key", completed.key());
             line.put("id", completed.id().toString());
+            putSource(line, completed.receiver());
             if (completed.result() != null) {
                 put(line, completed.result());
             }
@@ -93,22 +97,32 @@ record JsonLines(PrintWriter out, CommandReader commands, Bytes bytes) implement
         }
     }
 
+    private static void putSource(ObjectNode line, @Nullable Source source) {
+        if (source instanceof Source.Dependency entry) {
+            line.putObject("dependsOn").put("groupId", entry.group().toString()).put("index", entry.index());
+        } else if (source instanceof Source.Caller caller) {
+            line.put("caller", caller.name());
+        }
+    }
+
     private void putProposed(ObjectNode line, Payload.Proposed proposed) {
-        SystemCommand intervention = SystemCommand.of(proposed.command());
+        Encoded asked = SourcedCommand.unwrap(proposed.command());
+        SystemCommand intervention = SystemCommand.of(asked);
         line.put("type", intervention == null ? "command" : "intervention");
         line.put("session", proposed.session());
         line.put("serial", proposed.sequence());
         line.put("lowest", proposed.lowest());
+        putSource(line, SourcedCommand.sourceOf(proposed.command()));
         if (intervention != null) {
             line.put("action", TextFormat.of(intervention.kind()));
             line.put("target", intervention.target().isEmpty() ? null : intervention.target());
             return;
         }
-        KeyedCommand keyed = KeyedCommand.of(proposed.command());
+        KeyedCommand keyed = KeyedCommand.of(asked);
         if (keyed != null) {
             line.put("key", keyed.key());
         }
-        put(line, keyed == null ? proposed.command() : keyed.command());
+        put(line, keyed == null ? asked : keyed.command());
     }
 
     private void put(ObjectNode line, Encoded command) {

@@ -6,6 +6,8 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.internal.SchemaChange;
@@ -14,6 +16,7 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Prints entries and records as text, one per line. */
 record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.Sink {
@@ -28,17 +31,19 @@ record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.S
 
     private String words(Payload payload) {
         if (payload instanceof Payload.Proposed proposed) {
-            SystemCommand intervention = SystemCommand.of(proposed.command());
+            Encoded asked = SourcedCommand.unwrap(proposed.command());
+            SystemCommand intervention = SystemCommand.of(asked);
             if (intervention != null) {
                 return "intervention  session " + proposed.session() + " serial " + proposed.sequence() + "  "
                         + TextFormat.of(intervention.kind())
                         + (intervention.target().isEmpty() ? "" : " " + Printable.quoted(intervention.target()));
             }
-            KeyedCommand keyed = KeyedCommand.of(proposed.command());
+            KeyedCommand keyed = KeyedCommand.of(asked);
             return "command  session " + proposed.session() + " serial " + proposed.sequence() + "  "
                     + (keyed == null
-                            ? words(proposed.command())
-                            : "key " + Printable.quoted(keyed.key()) + "  " + words(keyed.command()));
+                            ? words(asked)
+                            : "key " + Printable.quoted(keyed.key()) + "  " + words(keyed.command()))
+                    + words(SourcedCommand.sourceOf(proposed.command()));
         }
         if (payload instanceof Payload.Evaluated evaluated) {
             return words(evaluated.original()) + "  result " + evaluated.result().length + " bytes";
@@ -56,7 +61,8 @@ record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.S
         }
         if (payload instanceof Payload.EffectCompleted completed) {
             return "effect-completed  key " + Printable.quoted(completed.key()) + "  id " + completed.id()
-                    + (completed.result() == null ? "" : "  " + words(completed.result()));
+                    + (completed.result() == null ? "" : "  " + words(completed.result()))
+                    + words(completed.receiver());
         }
         if (payload instanceof Payload.RetentionSet set) {
             return "key-retention  " + set.retention().millis() + " ms  "
@@ -84,6 +90,13 @@ record TextLines(PrintWriter out, CommandReader commands) implements EntryWalk.S
         }
         throw new IllegalArgumentException(
                 "Cannot print an entry of type " + payload.getClass().getSimpleName() + ".");
+    }
+
+    private static String words(@Nullable Source source) {
+        if (source instanceof Source.Dependency entry) {
+            return "  depends on index " + entry.index() + " of " + entry.group();
+        }
+        return source instanceof Source.Caller caller ? "  caller " + Printable.quoted(caller.name()) : "";
     }
 
     private String words(Encoded command) {

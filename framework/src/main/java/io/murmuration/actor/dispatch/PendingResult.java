@@ -11,6 +11,7 @@ public final class PendingResult {
     private final AtomicBoolean claimed = new AtomicBoolean();
     private @Nullable Observer observer;
     private @Nullable Runnable release;
+    private boolean asksForEntry;
 
     /** Learns the outcome before the caller does, whose continuations may block. It must not throw. */
     @FunctionalInterface
@@ -27,6 +28,15 @@ public final class PendingResult {
     /** Sets what frees the request's memory at its end. Call it before the result is passed to another thread. */
     public void releaseWith(Runnable action) {
         release = action;
+    }
+
+    /** Makes a command's result a {@code FromEntry.Logged}. Must be called before the request is submitted. */
+    public void askForEntry() {
+        asksForEntry = true;
+    }
+
+    public boolean asksForEntry() {
+        return asksForEntry;
     }
 
     private void report(@Nullable Throwable failure) {

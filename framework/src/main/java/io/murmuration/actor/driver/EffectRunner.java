@@ -13,9 +13,11 @@ import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.FromEntry;
 import io.murmuration.machine.spi.Relayed;
 import java.time.Instant;
 import java.util.Map;
@@ -234,7 +236,10 @@ public final class EffectRunner {
         try {
             return wanted.containsKey(attempt.id())
                     ? Objects.requireNonNull(
-                            handler.handle(value, delivery), "The handler returned null instead of a stage.")
+                            handler instanceof FromEntry.Handler sender
+                                    ? sender.send(value, attempt.group(), effect.index())
+                                    : handler.handle(value, delivery),
+                            "The handler returned null instead of a stage.")
                     : new CompletableFuture<>();
         } finally {
             call.leave();
@@ -268,6 +273,9 @@ public final class EffectRunner {
     }
 
     private MachineMessage result(long attempt, @Nullable Object value) {
+        if (value instanceof FromEntry.Logged<?> logged) {
+            return new MachineMessage.Delivered(attempt, null, new Source.Dependency(logged.group(), logged.index()));
+        }
         if (!(value instanceof Command<?> command)) {
             return new MachineMessage.Delivered(attempt, null);
         }

@@ -74,7 +74,7 @@ final class LeaderTasksDriver implements LeaderPort {
         if (message instanceof MachineMessage.RunDry m) {
             tasks.dryRun(m.request());
         } else if (message instanceof MachineMessage.Delivered m) {
-            tasks.delivered(m.attempt(), m.result());
+            tasks.delivered(m.attempt(), m.result(), m.receiver());
         } else if (message instanceof MachineMessage.Wake) {
             timer.fired();
         } else if (message instanceof MachineMessage.NotDelivered m) {

@@ -9,7 +9,6 @@ import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Opened;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Outcomes;
-import io.murmuration.core.model.ClientRpc.Proposal;
 import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.Query;
 import io.murmuration.core.model.ClientRpc.QueryRefused;
@@ -117,19 +116,11 @@ final class ClientFormats {
         out.number(message.batch());
         out.number(message.session());
         out.number(message.lowest());
-        out.list(message.proposals(), (to, proposal) -> {
-            to.number(proposal.sequence());
-            ModelFormat.write(to, proposal.command());
-        });
+        ProposalFormat.write(out, message.proposals());
     }
 
     private static Propose propose(BinaryInput in) {
-        return new Propose(
-                in.uuid(),
-                in.number(),
-                in.number(),
-                in.number(),
-                in.list(from -> new Proposal(from.number(), ModelFormat.encoded(from))));
+        return new Propose(in.uuid(), in.number(), in.number(), in.number(), ProposalFormat.proposals(in));
     }
 
     private static void write(BinaryOutput out, Refused message) {

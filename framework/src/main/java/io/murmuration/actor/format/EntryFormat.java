@@ -4,6 +4,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.Source;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class EntryFormat {
     private static final int HELD = 11;
     private static final int SCHEMA_CHANGED = 12;
     private static final int EVALUATED = 13;
+    private static final int COMPLETED_WITH_RECEIVER = 14;
 
     private EntryFormat() {}
 
@@ -107,6 +109,7 @@ final class EntryFormat {
             Payload payload = entries.get(at).payload();
             if (payload instanceof Payload.Evaluated
                     || payload instanceof Payload.SchemaChanged
+                    || (payload instanceof Payload.EffectCompleted completed && completed.receiver() != null)
                     || (payload instanceof Payload.Held held && held.original() instanceof Payload.EffectCompleted)) {
                 return true;
             }
@@ -177,10 +180,14 @@ final class EntryFormat {
             write(out, held.original());
             ManagedStateFormat.write(out, held.hold());
         } else if (payload instanceof Payload.EffectCompleted completed) {
-            out.octet(EFFECT_COMPLETED);
+            out.octet(completed.receiver() == null ? EFFECT_COMPLETED : COMPLETED_WITH_RECEIVER);
             out.text(completed.key());
             out.uuid(completed.id());
             out.optional(completed.result(), ModelFormat::write);
+            if (completed.receiver() != null) {
+                out.uuid(completed.receiver().group());
+                out.number(completed.receiver().index());
+            }
         } else if (payload instanceof Payload.SchemaChanged changed) {
             out.octet(SCHEMA_CHANGED);
             out.text(changed.change());
@@ -215,8 +222,12 @@ final class EntryFormat {
                 new Payload.MembersSet(ModelFormat.membersWithLevel(in, kind == MEMBERS_SET_WITH_LEVEL));
             case TICK -> new Payload.Tick();
             case RESUME -> new Payload.Resume(in.text());
-            case EFFECT_COMPLETED ->
-                new Payload.EffectCompleted(in.text(), in.uuid(), in.optional(ModelFormat::encoded));
+            case EFFECT_COMPLETED, COMPLETED_WITH_RECEIVER ->
+                new Payload.EffectCompleted(
+                        in.text(),
+                        in.uuid(),
+                        in.optional(ModelFormat::encoded),
+                        kind == EFFECT_COMPLETED ? null : new Source.Dependency(in.uuid(), in.number()));
             case SCHEMA_CHANGED -> new Payload.SchemaChanged(in.text());
             case RETENTION_SET -> new Payload.RetentionSet(ManagedStateFormat.retention(in));
             default -> throw new MalformedException("Payload kind " + kind + " is unknown.");

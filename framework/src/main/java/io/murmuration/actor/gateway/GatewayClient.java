@@ -15,6 +15,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.FeedAccess;
+import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.spi.CallObserver;
@@ -130,7 +131,7 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
         CallObserver observer = observer();
         return observer == null
                 ? submitter.ask(command, timeout)
-                : observer.observe("ask", group, command, () -> submitter.ask(command, timeout));
+                : observer.observe("ask", group, FromCaller.unwrap(command), () -> submitter.ask(command, timeout));
     }
 
     @Override
@@ -144,7 +145,8 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
         CallObserver observer = observer();
         return observer == null
                 ? submitter.ask(key, command, timeout)
-                : observer.observe("ask", group, command, () -> submitter.ask(key, command, timeout));
+                : observer.observe(
+                        "ask", group, FromCaller.unwrap(command), () -> submitter.ask(key, command, timeout));
     }
 
     @Override

@@ -669,7 +669,8 @@ public final class GatewayDriver implements ClientDriver.Host {
         lastFailure = "";
         answered++;
         purges.answered(answer);
-        completions.decided(commands.remove(answer.number()), caller -> replies.command(answer, caller));
+        UUID id = driver.groupId();
+        completions.decided(commands.remove(answer.number()), caller -> replies.command(answer, id, caller));
     }
 
     @Override

@@ -22,9 +22,13 @@ import io.murmuration.core.model.Encodings;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.internal.FromCaller;
+import io.murmuration.machine.internal.FromEntry;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
@@ -104,15 +108,26 @@ public final class RequestSubmitter {
     }
 
     public <R> CompletionStage<R> ask(@Nullable String key, Command<R> command, Duration timeout) {
+        if (command instanceof FromCaller<R> called) {
+            return ask(new Source.Caller(called.caller()), key, called.command(), timeout);
+        }
+        Command<?> any = command;
+        return any instanceof FromEntry<?> sent
+                ? ask(new Source.Dependency(sent.group(), sent.index()), key, sent.command(), timeout)
+                : ask(null, key, command, timeout);
+    }
+
+    private <R> CompletionStage<R> ask(
+            @Nullable Source source, @Nullable String key, Command<?> command, Duration timeout) {
         long now = port.nanos();
         long nanos = nanos(timeout);
         require(command != null, "The command is null; pass a command object.");
-        Class<?> type = command instanceof LogEncoder.Prepared<R> early ? early.type() : SealedTypes.classOf(command);
+        Class<?> type = command instanceof LogEncoder.Prepared<?> early ? early.type() : SealedTypes.classOf(command);
         if (!commands.contains(type)) {
             return refuseCommand(new NotAppliedException.Unsupported("No fold for " + name(type) + " in group " + group
                     + "; add .on(" + type.getSimpleName() + ".class, ...)."));
         }
-        LogEncoder.Prepared<R> prepared;
+        LogEncoder.Prepared<?> prepared;
         try {
             prepared = encoder.prepare(key, command);
         } catch (NotAppliedException.Unsupported unencodable) {
@@ -124,20 +139,20 @@ public final class RequestSubmitter {
                 return tooLarge(keyed.command());
             }
             return keyed.spellings().size() == 1
-                    ? proposeKeyed(keyed, now, now + nanos)
-                    : spelledKeys.ask(keyed, featureLevel.getAsInt(), now, now + nanos);
+                    ? proposeKeyed(source, keyed, now, now + nanos)
+                    : spelledKeys.ask(source, keyed, featureLevel.getAsInt(), now, now + nanos);
         }
         Encodings encodings = prepared.encodings();
         // Choose the encoding before sending: a second attempt in another encoding would overtake later commands.
         Encoded base = encodings.base();
         if (featureLevel.getAsInt() >= FeatureLevel.TAGGED_ENCODING) {
-            return propose(encodings.exact(), now, now + nanos);
+            return propose(source, encodings.exact(), now, now + nanos);
         }
         if (base != null) {
-            return propose(base, now, now + nanos);
+            return propose(source, base, now, now + nanos);
         }
         return explained(
-                propose(encodings.exact(), now, now + nanos),
+                propose(source, encodings.exact(), now, now + nanos),
                 " This value also needs feature level 1" + WHEN_ACTIVE + " Without it: " + encodings.whyNoBase());
     }
 
@@ -159,9 +174,9 @@ public final class RequestSubmitter {
                 : new GatewayMessage.Query(query.encoded(), true, call.askedAt(), call.deadline(), call.outcome());
     }
 
-    <R> CompletionStage<R> proposeKeyed(KeyedCommand keyed, long askedAt, long deadline) {
+    <R> CompletionStage<R> proposeKeyed(@Nullable Source source, KeyedCommand keyed, long askedAt, long deadline) {
         boolean active = featureLevel.getAsInt() >= FeatureLevel.MANAGED_STATE;
-        CompletionStage<R> sent = tell(new GatewayMessage.Ask(keyed.wrapped(), askedAt, deadline, new PendingResult()));
+        CompletionStage<R> sent = send(source, keyed.wrapped(), askedAt, deadline);
         return active ? sent : explained(sent, " An idempotency key also needs feature level 3" + WHEN_ACTIVE);
     }
 
@@ -195,11 +210,19 @@ public final class RequestSubmitter {
         return result;
     }
 
-    private <R> CompletionStage<R> propose(Encoded command, long askedAt, long deadline) {
+    private <R> CompletionStage<R> propose(@Nullable Source source, Encoded command, long askedAt, long deadline) {
         if (command.size() > settings.commandBytesMax()) {
             return tooLarge(command);
         }
-        return tell(new GatewayMessage.Ask(command, askedAt, deadline, new PendingResult()));
+        return send(source, command, askedAt, deadline);
+    }
+
+    private <R> CompletionStage<R> send(@Nullable Source source, Encoded command, long askedAt, long deadline) {
+        PendingResult result = new PendingResult();
+        if (source instanceof Source.Dependency) {
+            result.askForEntry();
+        }
+        return tell(new GatewayMessage.Ask(SourcedCommand.wrap(source, command), askedAt, deadline, result));
     }
 
     private <R> CompletionStage<R> tooLarge(Encoded command) {

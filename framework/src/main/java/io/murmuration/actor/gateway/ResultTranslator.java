@@ -9,7 +9,10 @@ import io.murmuration.core.client.Failure;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.text.Remedy;
+import io.murmuration.machine.internal.FromEntry;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Translates results for callers: decodes replies, and maps failures to the public exceptions. */
@@ -26,17 +29,17 @@ final class ResultTranslator {
         this.port = port;
     }
 
-    /** Completes a command with its reply or rejection. */
-    void command(Effect.Answer answer, PendingResult.Claim caller) {
+    /** Completes a command with its reply or rejection. {@code id} is that of the group that has answered, if known. */
+    void command(Effect.Answer answer, @Nullable UUID id, PendingResult.Claim caller) {
         port.beforeAnswer(answer);
-        complete(answer, caller);
+        complete(answer, id, caller);
         port.afterAnswer();
     }
 
-    private void complete(Effect.Answer answer, PendingResult.Claim caller) {
+    private void complete(Effect.Answer answer, @Nullable UUID id, PendingResult.Claim caller) {
         long index = answer.index();
         if (answer.reply() instanceof Reply.Replied replied) {
-            decode(replied, index, caller);
+            decode(replied, id, index, caller);
         } else if (answer.reply() instanceof Reply.Declined declined) {
             caller.fail(new NotAppliedException.Rejected(declined.reason(), index, valueOf(declined)));
         } else if (answer.reply() instanceof Reply.Aborted aborted) {
@@ -73,7 +76,7 @@ final class ResultTranslator {
         }
     }
 
-    private void decode(Reply.Replied replied, long index, PendingResult.Claim caller) {
+    private void decode(Reply.Replied replied, @Nullable UUID id, long index, PendingResult.Claim caller) {
         if (replied.isVoid()) {
             caller.complete(null);
             return;
@@ -85,7 +88,10 @@ final class ResultTranslator {
             caller.fail(replyLost(index, "cannot be decoded on this node: " + undecodable.getMessage()));
             return;
         }
-        caller.complete(value);
+        caller.complete(
+                caller.result().asksForEntry()
+                        ? new FromEntry.Logged<>(Objects.requireNonNull(id), index, value)
+                        : value);
     }
 
     private OutcomeUnknownException.ReplyLost replyLost(long index, String what) {

@@ -7,6 +7,7 @@ import io.murmuration.core.apply.KeyLookup;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.Source;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +38,9 @@ final class SpelledKeys {
     }
 
     /** {@code level} is the feature level of this node's replica, or 0 without one. */
-    <R> CompletionStage<R> ask(KeyedCommand keyed, int level, long askedAt, long deadline) {
+    <R> CompletionStage<R> ask(@Nullable Source source, KeyedCommand keyed, int level, long askedAt, long deadline) {
         PendingResult result = new PendingResult();
-        Attempt attempt = new Attempt(keyed, askedAt, deadline, new PendingResult.Claim(result));
+        Attempt attempt = new Attempt(source, keyed, askedAt, deadline, new PendingResult.Claim(result));
         if (level == FeatureLevel.BASE ? refused : level < FeatureLevel.CHECKED_REPLAY) {
             attempt.lookUpInTurn();
         } else {
@@ -49,13 +50,15 @@ final class SpelledKeys {
     }
 
     private final class Attempt {
+        private final @Nullable Source source;
         private final KeyedCommand keyed;
         private final long askedAt;
         private final long deadline;
         private final PendingResult.Claim caller;
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-        Attempt(KeyedCommand keyed, long askedAt, long deadline, PendingResult.Claim caller) {
+        Attempt(@Nullable Source source, KeyedCommand keyed, long askedAt, long deadline, PendingResult.Claim caller) {
+            this.source = source;
             this.keyed = keyed;
             this.askedAt = askedAt;
             this.deadline = deadline;
@@ -63,7 +66,7 @@ final class SpelledKeys {
         }
 
         void proposeOrLookUp() {
-            submitter.proposeKeyed(keyed, askedAt, deadline).whenComplete((reply, failure) -> {
+            submitter.proposeKeyed(source, keyed, askedAt, deadline).whenComplete((reply, failure) -> {
                 if (failure instanceof NotAppliedException.Unsupported) {
                     refused = true;
                     lookUpInTurn();
@@ -100,7 +103,7 @@ final class SpelledKeys {
                     refused = !all;
                     KeyedCommand logged =
                             all ? keyed : new KeyedCommand(keyed.key(), keyed.fingerprint(), keyed.command());
-                    submitter.proposeKeyed(logged, askedAt, deadline).whenComplete(this::end);
+                    submitter.proposeKeyed(source, logged, askedAt, deadline).whenComplete(this::end);
                 }
             });
         }
@@ -108,7 +111,7 @@ final class SpelledKeys {
         private void repeat(IndexedReply found) {
             ended.complete(true);
             try {
-                replies.command(new Effect.Answer(0, found.index(), found.reply()), caller);
+                replies.command(new Effect.Answer(0, found.index(), found.reply()), null, caller);
             } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError undecodable) {
                 caller.fail(undecodable);
             }

@@ -11,6 +11,7 @@ import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.SchemaChange;
 import java.util.Objects;
@@ -139,7 +140,8 @@ public final class EntryApplier {
         if (keyed != null && next.usedKey() != null) {
             return keys.answer(next, proposed.sequence(), keyed, next.usedKey());
         }
-        SystemCommand intervention = SystemCommand.of(proposed.command());
+        SystemCommand intervention =
+                change != null ? null : SystemCommand.of(SourcedCommand.unwrap(proposed.command()));
         Reply reply;
         if (change != null) {
             reply = change.result().reply();

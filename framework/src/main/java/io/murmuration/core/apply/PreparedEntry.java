@@ -8,6 +8,7 @@ import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import org.jspecify.annotations.Nullable;
 
@@ -48,12 +49,12 @@ public record PreparedEntry(
         }
         ManagedTables managed = state.managed();
         if (payload instanceof Payload.Proposed proposed) {
+            Encoded asked = SourcedCommand.unwrap(proposed.command());
             ClientRpc.Outcome answered = state.sessions().answered(proposed);
-            KeyedCommand keyed = answered == null ? KeyedCommand.of(proposed.command()) : null;
+            KeyedCommand keyed = answered == null ? KeyedCommand.of(asked) : null;
             ManagedState.Key used = keyed == null ? null : managed.keys.firstOf(keyed.spellings());
-            boolean folds =
-                    admitted && answered == null && used == null && SystemCommand.of(proposed.command()) == null;
-            Encoded command = keyed == null ? proposed.command() : keyed.command();
+            boolean folds = admitted && answered == null && used == null && SystemCommand.of(asked) == null;
+            Encoded command = keyed == null ? asked : keyed.command();
             return new PreparedEntry(entry, now, payload, folds ? command : null, answered, keyed, used, null, null);
         }
         if (payload instanceof Payload.EffectCompleted completed) {

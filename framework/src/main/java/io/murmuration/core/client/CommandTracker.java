@@ -6,6 +6,7 @@ import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.InvariantViolation;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,9 @@ final class CommandTracker {
 
     void ask(Request request, Encoded command, List<Effect> out) {
         long lowest = backlog.lowestOr(nextSequence);
-        if (backlog.bytes() + command.size() > settings.bytesMax()) {
+        // The limit may equal that of a command, which does not count its source.
+        boolean alone = backlog.isEmpty() && SourcedCommand.hasSource(command);
+        if (backlog.bytes() + command.size() > settings.bytesMax() && !alone) {
             Duration after = settings.retryAfter(overloads);
             String sentence = ErrorMessages.tooManyBytes(settings.group(), backlog.bytes(), settings.bytesMax(), after);
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));

@@ -29,6 +29,7 @@ import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.core.model.admin.AdminResponse;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.time.Pipeline;
@@ -185,7 +186,9 @@ final class Leader {
         boolean foldMayNeedIt = active < FeatureLevel.MANAGED_STATE
                 && (beforeFirstCommand || state.settings().capabilities().dryRuns());
         return active < state.settings().capabilities().featureLevel()
-                && (foldMayNeedIt || !message.proposals().stream().allMatch(each -> isActive(each.command())))
+                && (foldMayNeedIt
+                        || !message.proposals().stream()
+                                .allMatch(each -> isActive(SourcedCommand.unwrap(each.command()))))
                 && activation.expectsLevel(now);
     }
 
@@ -227,7 +230,7 @@ final class Leader {
     private Propose known(String node, Propose message, long now) {
         List<Long> unknown = new ArrayList<>(0);
         for (Proposal each : message.proposals()) {
-            Encoded command = each.command();
+            Encoded command = SourcedCommand.unwrap(each.command());
             if (!isActive(command) || !isKnown(command, now)) {
                 unknown.add(each.sequence());
             }

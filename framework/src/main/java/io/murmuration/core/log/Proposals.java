@@ -6,9 +6,12 @@ import io.murmuration.core.model.ClientRpc.Proposal;
 import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Refused;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.SourcedCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -188,11 +191,12 @@ final class Proposals {
         }
         List<Long> sequences = new ArrayList<>(fresh.size());
         List<Payload> payloads = new ArrayList<>(fresh.size());
+        boolean logsSources = state.members().featureLevel() >= FeatureLevel.KEPT_WORK;
         for (Proposal proposal : fresh) {
             highest = Math.max(highest, proposal.sequence());
             sequences.add(proposal.sequence());
-            payloads.add(
-                    new Payload.Proposed(message.session(), proposal.sequence(), message.lowest(), proposal.command()));
+            Encoded command = logsSources ? proposal.command() : SourcedCommand.unwrap(proposal.command());
+            payloads.add(new Payload.Proposed(message.session(), proposal.sequence(), message.lowest(), command));
         }
         Copy copy = new Copy(node, message.gatewayId(), message.batch(), millis, sequences, payloads);
         copy.highestSequence = highest;

@@ -1,5 +1,6 @@
 package io.murmuration.core.model;
 
+import io.murmuration.core.model.request.Source;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
@@ -98,11 +99,18 @@ public sealed interface Payload {
      *
      * @param key the {@linkplain ManagedState#nameOf name} of the effect's key
      * @param result the command that the handler returned, or null
+     * @param receiver for a sent command, the entry that has applied it or found it a duplicate. Needs
+     *     {@link FeatureLevel#KEPT_WORK}
      */
-    record EffectCompleted(String key, UUID id, @Nullable Encoded result) implements Payload {
+    record EffectCompleted(String key, UUID id, @Nullable Encoded result, Source.@Nullable Dependency receiver)
+            implements Payload {
+        public EffectCompleted(String key, UUID id, @Nullable Encoded result) {
+            this(key, id, result, null);
+        }
+
         @Override
         public int size() {
-            return SMALL + 3 * key.length() + (result == null ? 0 : result.size());
+            return SMALL + 3 * key.length() + (result == null ? 0 : result.size()) + (receiver == null ? 0 : SMALL);
         }
     }
 

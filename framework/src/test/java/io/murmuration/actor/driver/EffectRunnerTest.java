@@ -40,7 +40,7 @@ class EffectRunnerTest {
     private Attempt attempt(int number) {
         ManagedState.Effect effect =
                 new ManagedState.Effect("k", new UUID(1, 2), 3, 4, CODEC.encode(new Mail("hello")));
-        return new Attempt(7, effect, number, 0, "it timed out", performed);
+        return new Attempt(7, new UUID(5, 6), effect, number, 0, "it timed out", performed);
     }
 
     private CompletableFuture<MachineMessage> run(int number, EffectHandler<Mail> handler) {

@@ -37,6 +37,8 @@ import io.murmuration.core.model.admin.AdminResponse;
 import io.murmuration.core.model.admin.Holders;
 import io.murmuration.core.model.admin.Ticket;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -75,6 +77,13 @@ public final class WireSamples {
                 new Entry(new EntryId(LARGE, 3), 5, new Payload.Held(completed, new ManagedState.SetAside("threw"))));
     }
 
+    private static List<Entry> withSources() {
+        Source.Dependency other = new Source.Dependency(GROUP, LARGE);
+        return List.of(
+                new Entry(new EntryId(4, 3), 5, new Payload.Proposed(7, 1, 1, SourcedCommand.wrap(other, ADD))),
+                new Entry(new EntryId(5, 3), 5, new Payload.EffectCompleted("k", GATEWAY_ID, null, other)));
+    }
+
     /** One of each payload. */
     static List<Entry> entries() {
         List<Entry> all = new ArrayList<>(withSchema());
@@ -93,6 +102,12 @@ public final class WireSamples {
         bodies.put("AppendEntries of results", new LogRpc.AppendEntries(3, 9, last, entries(), 15));
         bodies.put(
                 "EntryPiece", new LogRpc.EntryPiece(3, 9, last, tick.id(), 5, 300, 200, Blocks.of(new byte[] {1, 2})));
+        bodies.put("AppendEntries with sources", new LogRpc.AppendEntries(3, 9, last, withSources(), 15));
+        List<Proposal> sourced = List.of(
+                new Proposal(1, SourcedCommand.wrap(new Source.Caller("ß"), ADD)),
+                new Proposal(2, RESET),
+                new Proposal(3, SourcedCommand.wrap(new Source.Dependency(GROUP, LARGE), RESET)));
+        bodies.put("Propose with sources", new ClientRpc.Propose(GATEWAY_ID, 2, 7, 1, sourced));
         bodies.put("PiecesHeld", new LogRpc.PiecesHeld(3, 9, LARGE, 202));
         bodies.put("EntryEnd", new LogRpc.EntryEnd(new LogRpc.AppendEntries(3, 9, last, List.of(tick), 15, -7)));
     }
@@ -382,6 +397,7 @@ public final class WireSamples {
         records.put("EntriesAppended of every payload", new StoreRecord.EntriesAppended(baseEntries()));
         records.put("EntriesAppended of level 3", new StoreRecord.EntriesAppended(managedEntries()));
         records.put("EntriesAppended of level 5", new StoreRecord.EntriesAppended(heldTimers()));
+        records.put("EntriesAppended with sources", new StoreRecord.EntriesAppended(withSources()));
         records.put("EntriesAppended of level 7", new StoreRecord.EntriesAppended(heldResult()));
         records.put("EntriesAppended of a schema", new StoreRecord.EntriesAppended(withSchema()));
         records.put("EntriesAppended of results", new StoreRecord.EntriesAppended(entries()));

@@ -21,6 +21,23 @@ class CommandTrackerTest {
     private static final Duration LONG = Duration.ofHours(1);
 
     @Test
+    void ignoresAnOlderLeadersRefusalOfASource() {
+        Driver driver = new Driver();
+        driver.joined();
+        driver.ask(LONG);
+        driver.answer("n2", new ClientRpc.Opened(driver.sent(Open.class).gatewayId(), 40));
+        Propose sent = driver.sent(Propose.class);
+        driver.take();
+
+        driver.answer(
+                "n2",
+                new ClientRpc.Refused(
+                        sent.gatewayId(), sent.batch(), List.of(0L, 0L), ClientRpc.Refusal.UNKNOWN_TYPE, "n2", true));
+
+        assertThat(driver.take()).isEmpty();
+    }
+
+    @Test
     void sendsNothingBeforeTheGroupIsKnown() {
         Driver driver = new Driver();
 

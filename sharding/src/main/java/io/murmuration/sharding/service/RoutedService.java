@@ -14,6 +14,7 @@ import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.FeedAccess;
+import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.sharding.ShardAdmin;
@@ -185,10 +186,11 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
         CallObserver observer = groupHost.observer();
         return observer == null
                 ? route(key, command, timeout)
-                : observer.observe("ask", group(), command, () -> route(key, command, timeout));
+                : observer.observe("ask", group(), FromCaller.unwrap(command), () -> route(key, command, timeout));
     }
 
-    private <R> CompletionStage<R> route(@Nullable String key, Command<R> command, Duration timeout) {
+    private <R> CompletionStage<R> route(@Nullable String key, Command<R> asked, Duration timeout) {
+        Command<R> command = FromCaller.unwrap(asked);
         requireValid(command, timeout);
         int shard;
         try {
@@ -198,7 +200,11 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
         }
         try {
             // The slot may send it after this call has returned, and the caller has reused its parts.
-            return askShard(shard, encoder.encode(key, command), timeout);
+            Command<R> encoded = encoder.encode(key, command);
+            return askShard(
+                    shard,
+                    asked instanceof FromCaller<R> called ? new FromCaller<>(called.caller(), encoded) : encoded,
+                    timeout);
         } catch (NotAppliedException unencodable) {
             return CompletableFuture.failedFuture(unencodable);
         }

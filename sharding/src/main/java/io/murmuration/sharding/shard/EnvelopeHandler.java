@@ -3,15 +3,19 @@ package io.murmuration.sharding.shard;
 import io.murmuration.Delivery;
 import io.murmuration.EffectHandler;
 import io.murmuration.NotAppliedException;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.FromEntry;
 import io.murmuration.machine.spi.Relayed;
 import io.murmuration.sharding.ShardedGroup;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Makes one attempt to deliver an envelope. It succeeds only if the target has applied it, now or earlier. */
-final class EnvelopeHandler implements EffectHandler<Envelope<?>> {
+final class EnvelopeHandler implements EffectHandler<Envelope<?>>, FromEntry.Handler {
     /** Outlasts an election or a move, so that neither is reported. */
     private static final Duration ASK_TIMEOUT_MAX = Duration.ofSeconds(10);
 
@@ -29,13 +33,23 @@ final class EnvelopeHandler implements EffectHandler<Envelope<?>> {
 
     @Override
     public CompletionStage<?> handle(Envelope<?> envelope, Delivery delivery) {
-        return clients.ask(envelope.target(), envelope, timeout).handle((receipt, failure) -> {
+        return ask(envelope.target(), envelope, receipt -> receipt);
+    }
+
+    @Override
+    public CompletionStage<FromEntry.Logged<Envelope.Receipt>> send(Object effect, UUID group, long index) {
+        Envelope<?> envelope = (Envelope<?>) effect;
+        return ask(envelope.target(), new FromEntry<>(group, index, envelope), FromEntry.Logged::reply);
+    }
+
+    private <R> CompletionStage<R> ask(int target, Command<R> command, Function<R, Envelope.Receipt> receipt) {
+        return clients.ask(target, command, timeout).handle((reply, failure) -> {
             RuntimeException problem =
-                    failure == null ? problem(envelope.target(), receipt) : problem(envelope.target(), failure);
+                    failure == null ? problem(target, receipt.apply(reply)) : problem(target, failure);
             if (problem != null) {
                 throw problem;
             }
-            return receipt;
+            return reply;
         });
     }
 

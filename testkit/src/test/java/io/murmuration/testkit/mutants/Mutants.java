@@ -64,6 +64,7 @@ final class Mutants {
         all.addAll(RetryMutants.retries());
         all.addAll(RetryMutants.merging());
         all.addAll(RelayMutants.all());
+        all.addAll(SourceMutants.all());
         all.addAll(VerifyMutants.comparing());
         all.addAll(SuccessorMutants.restores());
         all.addAll(SuccessorMutants.recoveries());

@@ -23,10 +23,13 @@ import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.VoterTypes;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.storage.NotedResults;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.FromEntry;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.replay.Programs.Do;
 import io.murmuration.testkit.replay.Programs.Mail;
@@ -73,6 +76,7 @@ final class LeaderScript {
     private CompletableFuture<Void> released = new CompletableFuture<>();
     private Members members = DrivenReplica.FOUNDED;
     private long term;
+    private long lastIndex;
     private boolean continues;
 
     LeaderScript(Application application, int level, boolean recordsState) {
@@ -319,8 +323,15 @@ final class LeaderScript {
     /** This replica receives the commands for all shards. */
     @SuppressWarnings("unchecked") // the reply is decoded from that of the command
     <R> CompletionStage<R> sendToShard(int shard, Command<R> command, Duration timeout) {
+        Command<?> any = command;
+        if (any instanceof FromEntry<?> from) {
+            Source source = level() < FeatureLevel.KEPT_WORK ? null : new Source.Dependency(from.group(), from.index());
+            replica.appended.add(proposed(SourcedCommand.wrap(source, encoded(from.command()))));
+            return sent.computeIfAbsent(sequence, first -> new CompletableFuture<>())
+                    .thenApply(reply -> (R) new FromEntry.Logged<>(DrivenReplica.GROUP, lastIndex, reply));
+        }
         replica.appended.add(proposed(encoded(command)));
-        return (CompletionStage<R>) sent.computeIfAbsent(sequence, any -> new CompletableFuture<>());
+        return (CompletionStage<R>) sent.computeIfAbsent(sequence, first -> new CompletableFuture<>());
     }
 
     private void received(ClientRpc message) {
@@ -330,6 +341,7 @@ final class LeaderScript {
         }
         for (ClientRpc.Outcome outcome : ((ClientRpc.Outcomes) message).outcomes()) {
             lastReply = outcome.reply();
+            lastIndex = outcome.index();
             CompletableFuture<Object> sender = sent.remove(outcome.sequence());
             if (sender != null && outcome.reply() instanceof Reply.Replied replied) {
                 sender.complete(application.codec.decode(replied.value()));

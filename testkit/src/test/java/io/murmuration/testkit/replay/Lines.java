@@ -9,6 +9,8 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.table.Row;
 import java.io.IOException;
@@ -31,7 +33,7 @@ final class Lines {
 
     static String of(Payload payload) {
         if (payload instanceof Payload.Proposed proposed) {
-            return of(proposed.command());
+            return of(SourcedCommand.unwrap(proposed.command())) + of(SourcedCommand.sourceOf(proposed.command()));
         } else if (payload instanceof Payload.Evaluated evaluated) {
             return of(evaluated.original()) + " RESULT " + evaluated.result().length;
         } else if (payload instanceof Payload.Aborted aborted) {
@@ -39,7 +41,7 @@ final class Lines {
         } else if (payload instanceof Payload.Held held) {
             return of(held.original()) + of(held.hold());
         } else if (payload instanceof Payload.EffectCompleted completed) {
-            return "completes " + completed.key() + of(" ", completed.result());
+            return "completes " + completed.key() + of(" ", completed.result()) + of(completed.receiver());
         } else if (payload instanceof Payload.MembersSet set) {
             return "level " + set.members().featureLevel() + " version "
                     + set.members().machineVersion();
@@ -52,6 +54,10 @@ final class Lines {
                     + set.retention().bytes();
         }
         return payload instanceof Payload.Tick ? "tick" : payload instanceof Payload.NoOp ? "no-op" : "opens";
+    }
+
+    private static String of(Source source) {
+        return source instanceof Source.Dependency entry ? " AFTER " + entry.index() : "";
     }
 
     static String of(ManagedState.Hold hold) {

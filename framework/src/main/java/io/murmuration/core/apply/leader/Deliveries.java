@@ -7,8 +7,10 @@ import io.murmuration.core.apply.tables.EffectBacklog;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.spi.Relayed;
@@ -64,7 +66,7 @@ final class Deliveries {
     private long failures;
 
     /** The first effect of a key. Only a running attempt holds its value. */
-    private static final class Head {
+    private final class Head {
         final UUID id;
         final String type;
 
@@ -98,7 +100,8 @@ final class Deliveries {
         }
 
         Attempt attempt() {
-            return new Attempt(attempt, Objects.requireNonNull(effect), attempts, fill, error, performed);
+            return new Attempt(
+                    attempt, state.blueprint().id(), Objects.requireNonNull(effect), attempts, fill, error, performed);
         }
 
         ManagedView.Failing failing() {
@@ -313,7 +316,8 @@ final class Deliveries {
     }
 
     /** Returns the entry that records a successful attempt, or null if the attempt was abandoned. */
-    Payload.@Nullable EffectCompleted succeeded(long attempt, @Nullable Encoded result) {
+    Payload.@Nullable EffectCompleted succeeded(
+            long attempt, @Nullable Encoded result, Source.@Nullable Dependency receiver) {
         Head head = finish(attempt);
         if (head == null) {
             return null;
@@ -323,7 +327,8 @@ final class Deliveries {
         }
         head.succeeded = true;
         failing.remove(head);
-        return new Payload.EffectCompleted(head.queue, head.id, result);
+        boolean logsSources = state.members().featureLevel() >= FeatureLevel.KEPT_WORK;
+        return new Payload.EffectCompleted(head.queue, head.id, result, logsSources ? receiver : null);
     }
 
     void failed(long attempt, String error, @Nullable Throwable cause, long now) {

@@ -5,6 +5,7 @@ import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,13 +57,21 @@ public interface LeaderPort {
      * One attempt to deliver an effect.
      *
      * @param id identifies the attempt within this Machine
+     * @param group the id of this group, also if a predecessor has emitted the effect
      * @param number counts this leader's attempts for the effect, from 1
      * @param fill for a relayed effect, its {@code Relayed#senderFill}
      * @param lastError why the previous attempt has failed, as a clause; empty for the first
      * @param performed whether an earlier attempt has ended with a {@link ResultRefused}, so that it must not be given
      *     up
      */
-    record Attempt(long id, ManagedState.Effect effect, int number, long fill, String lastError, boolean performed) {}
+    record Attempt(
+            long id,
+            UUID group,
+            ManagedState.Effect effect,
+            int number,
+            long fill,
+            String lastError,
+            boolean performed) {}
 
     /** The handler has performed the effect, but its result cannot be logged. */
     final class ResultRefused extends RuntimeException {

@@ -14,6 +14,7 @@ import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.MachineOptions;
@@ -197,7 +198,12 @@ public final class LeaderTasks {
 
     /** An attempt has succeeded. The result is the handler's command, or null. */
     public void delivered(long attempt, @Nullable Encoded result) {
-        Payload completed = deliveries.succeeded(attempt, result);
+        delivered(attempt, result, null);
+    }
+
+    /** The same, with the entry that has received a sent command. */
+    public void delivered(long attempt, @Nullable Encoded result, Source.@Nullable Dependency receiver) {
+        Payload completed = deliveries.succeeded(attempt, result, receiver);
         if (completed != null) {
             unsent.add(completed);
         }

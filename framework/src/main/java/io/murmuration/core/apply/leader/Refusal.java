@@ -6,6 +6,7 @@ import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SourcedCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,12 @@ record Refusal(
     private static Payload withoutKey(Payload payload) {
         return payload instanceof Payload.Proposed asked
                 ? new Payload.Proposed(
-                        asked.session(), asked.sequence(), asked.lowest(), KeyedCommand.commandOf(asked.command()))
+                        asked.session(),
+                        asked.sequence(),
+                        asked.lowest(),
+                        SourcedCommand.wrap(
+                                SourcedCommand.sourceOf(asked.command()),
+                                KeyedCommand.commandOf(SourcedCommand.unwrap(asked.command()))))
                 : payload;
     }
 

@@ -106,6 +106,8 @@ final class ActivationChecker {
                         committedLevel
                                 >= (entry.payload() instanceof Payload.SchemaChanged
                                                 || entry.payload() instanceof Payload.Evaluated
+                                                || (entry.payload() instanceof Payload.EffectCompleted done
+                                                        && done.receiver() != null)
                                         ? FeatureLevel.KEPT_WORK
                                         : FeatureLevel.MANAGED_STATE),
                         EventFormatter.of(entry) + " needs a feature level that is not active.");

@@ -75,6 +75,7 @@ public enum Invariant {
     ONE_HISTORY(
             "A shard has one history unless an operator has rewritten it, and only one serves once its nodes meet."),
     SENT_ONCE("A sent command is applied once and in the order of its key, unless a shard was rewritten alone."),
+    TRUE_SOURCE("An entry names its real caller, or the entry that has sent or received its command."),
     NAMESAKE_KEEPS_REPLICAS(
             "A process without data replaces neither a running duplicate nor, if that is manual, a lost disk."),
     PLACEMENT_SETTLES("After the faults end, the map becomes balanced, matches the groups and stops changing."),

@@ -12,6 +12,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.spi.EntityState;
@@ -177,6 +178,9 @@ public final class SimCodec implements Codec {
 
     @Override
     public int featureLevel(Encoded command) {
+        if (SourcedCommand.hasSource(command)) {
+            return FeatureLevel.KEPT_WORK;
+        }
         if (KeyedCommand.hasSpellings(command)) {
             return FeatureLevel.CHECKED_REPLAY;
         }

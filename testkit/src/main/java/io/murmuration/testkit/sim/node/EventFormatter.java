@@ -11,6 +11,7 @@ import io.murmuration.core.log.ReplicatedLog;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class EventFormatter {
 
     private static String contents(Payload payload) {
         if (payload instanceof Payload.Proposed proposed) {
-            KeyedCommand keyed = KeyedCommand.of(proposed.command());
+            KeyedCommand keyed = KeyedCommand.of(SourcedCommand.unwrap(proposed.command()));
             return " serial " + proposed.session() + ":" + proposed.sequence()
                     + (keyed == null ? "" : " key " + keyed.key());
         } else if (payload instanceof Payload.Held || payload instanceof Payload.Resume) {

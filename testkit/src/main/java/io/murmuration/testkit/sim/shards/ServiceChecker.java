@@ -1,6 +1,8 @@
 package io.murmuration.testkit.sim.shards;
 
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Halt;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
@@ -63,6 +65,7 @@ final class ServiceChecker implements SimObserver {
 
     private final Map<SimNode, Peer> lostDisks = new HashMap<>();
     private final SchemaSteps steps = new SchemaSteps();
+    private final SourceChecker sources = new SourceChecker();
     private long leaders;
 
     ServiceChecker(ServiceSimulation simulation, ServiceRun run) {
@@ -122,6 +125,18 @@ final class ServiceChecker implements SimObserver {
     @Override
     public boolean hasForked() {
         return !rewritten.isEmpty();
+    }
+
+    @Override
+    public void leads(SimNode node, EntryId last) {
+        sources.leads(node, last);
+    }
+
+    @Override
+    public void committed(SimNode node, List<Entry> entries) {
+        if (node.place() > 0) {
+            entries.forEach(entry -> sources.committed(node, entry, hasForked()));
+        }
     }
 
     @Override

@@ -159,12 +159,13 @@ final class ServiceClients {
                         ~(long) Collections.min(CombinedKeys.spellingsOf(key)).hashCode(),
                         asked.shard(),
                         asked.command());
+        sent = sent.sometimesAuthenticated();
         request.asked = sent;
         await(
                 request,
                 key == null
-                        ? process.service().ask(sent, timeout(request))
-                        : process.service().ask(key, sent, timeout(request)));
+                        ? process.service().ask(sent.fromCaller(), timeout(request))
+                        : process.service().ask(key, sent.fromCaller(), timeout(request)));
     }
 
     private void look(int caller, SimProcess process, @Nullable Query<?> query) {

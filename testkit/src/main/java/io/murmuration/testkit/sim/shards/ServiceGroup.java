@@ -4,6 +4,8 @@ import io.murmuration.Group;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.election.ElectionSettings;
+import io.murmuration.core.model.Entry;
+import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.Members;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
@@ -126,6 +128,18 @@ final class ServiceGroup extends EngineGroup {
         public void stepped(SimNode node) {
             super.stepped(node);
             simulation.checker().stepped(node);
+        }
+
+        @Override
+        public void leads(SimNode node, EntryId last) {
+            super.leads(node, last);
+            simulation.checker().leads(node, last);
+        }
+
+        @Override
+        public void committed(SimNode node, List<Entry> entries) {
+            super.committed(node, entries);
+            simulation.checker().committed(node, entries);
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.InheritedLimits;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
@@ -21,6 +22,7 @@ import io.murmuration.sharding.ShardedGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +42,31 @@ final class TracedService {
     }
 
     /** A caller's command. A retry under an idempotency key has the id of the first call. */
-    record Asked(long id, int shard, Command<?> command) implements Command<Answer> {}
+    record Asked(
+            long id,
+            int shard,
+            Command<?> command,
+            @Nullable String caller) implements Command<Answer> {
+        Asked(long id, int shard, Command<?> command) {
+            this(id, shard, command, null);
+        }
+
+        /** Gives every second command an authenticated caller. */
+        Asked sometimesAuthenticated() {
+            return new Asked(id, shard, command, id % 2 == 0 ? null : "c" + id);
+        }
+
+        Command<Answer> fromCaller() {
+            return caller == null ? this : new FromCaller<>(caller, this);
+        }
+    }
+
+    /** The entry that has sent a command, and the id of that effect. */
+    record Sending(UUID group, long index, UUID effect) {}
 
     /** A sent command. {@code position} orders those of one sender. */
-    record Parcel(long id, int shard, String effectKey, long position, Command<?> command) implements Command<Void> {}
+    record Parcel(long id, int shard, String effectKey, long position, Sending sending, Command<?> command)
+            implements Command<Void> {}
 
     /** A query, or without one a read of the whole state. */
     record Look(int shard, @Nullable Query<?> query) implements Query<Answer> {}
@@ -217,13 +240,20 @@ final class TracedService {
         long hash = before.hashAfter(id, meta);
         List<Action> actions = new ArrayList<>();
         List<Parcel> sent = new ArrayList<>();
+        int emitted = 0;
         for (Action action : result.actions()) {
+            emitted += action instanceof Action.Emit ? 1 : 0;
             if (action instanceof Action.Emit emit
                     && emit.effect() instanceof Command<?> carried
                     && sentTypes.stream().anyMatch(type -> type.isInstance(carried))) {
                 long position = ((long) before.length << Integer.SIZE) + sent.size();
-                Parcel parcel =
-                        new Parcel(hash + sent.size(), application.shardOf(carried), emit.key(), position, carried);
+                Parcel parcel = new Parcel(
+                        hash + sent.size(),
+                        application.shardOf(carried),
+                        emit.key(),
+                        position,
+                        new Sending(meta.group(), meta.index(), meta.id(-emitted)),
+                        carried);
                 sent.add(parcel);
                 actions.add(new Action.Emit(emit.key(), parcel));
             } else {

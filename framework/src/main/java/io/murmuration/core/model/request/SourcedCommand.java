@@ -1,0 +1,90 @@
+package io.murmuration.core.model.request;
+
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.FeatureLevel;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a command, or a {@link KeyedCommand}, with its {@link Source}. It is logged from {@link FeatureLevel#KEPT_WORK}
+ * on, as an {@link Encoded} with a reserved serializer id. The bytes are the command's serializer id, the length of the
+ * source, the source, and the command.
+ */
+public final class SourcedCommand {
+    private static final int SERIALIZER = -0x535243;
+    private static final int HEADER_BYTES = Integer.BYTES + Short.BYTES;
+    private static final byte CALLER = 1;
+    private static final byte DEPENDENCY = 2;
+    private static final int DEPENDENCY_BYTES = 1 + 3 * Long.BYTES;
+
+    private SourcedCommand() {}
+
+    /** Returns the command itself if it has no source. */
+    public static Encoded wrap(@Nullable Source source, Encoded command) {
+        if (source == null) {
+            return command;
+        }
+        byte[] own = bytesOf(source);
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + own.length + command.bytes().length)
+                .putInt(command.serializer())
+                .putShort((short) own.length)
+                .put(own)
+                .put(command.bytes());
+        return new Encoded(SERIALIZER, command.manifest(), bytes.array());
+    }
+
+    private static byte[] bytesOf(Source source) {
+        if (source instanceof Source.Dependency entry) {
+            return ByteBuffer.allocate(DEPENDENCY_BYTES)
+                    .put(DEPENDENCY)
+                    .putLong(entry.group().getMostSignificantBits())
+                    .putLong(entry.group().getLeastSignificantBits())
+                    .putLong(entry.index())
+                    .array();
+        }
+        byte[] name = ((Source.Caller) source).name().getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(1 + name.length).put(CALLER).put(name).array();
+    }
+
+    public static boolean hasSource(Encoded logged) {
+        return sourceLength(logged) > 0;
+    }
+
+    /** Returns null for a command without a source, and for malformed bytes. */
+    public static @Nullable Source sourceOf(Encoded logged) {
+        int length = sourceLength(logged);
+        if (length == 0) {
+            return null;
+        }
+        ByteBuffer in = ByteBuffer.wrap(logged.bytes(), HEADER_BYTES, length);
+        return in.get() == CALLER
+                ? new Source.Caller(new String(logged.bytes(), in.position(), in.remaining(), StandardCharsets.UTF_8))
+                : new Source.Dependency(new UUID(in.getLong(), in.getLong()), in.getLong());
+    }
+
+    /** Removes any source. Malformed bytes are returned unchanged, and no codec can decode them. */
+    public static Encoded unwrap(Encoded logged) {
+        int length = sourceLength(logged);
+        byte[] bytes = logged.bytes();
+        return length == 0
+                ? logged
+                : new Encoded(
+                        ByteBuffer.wrap(bytes).getInt(),
+                        logged.manifest(),
+                        Arrays.copyOfRange(bytes, HEADER_BYTES + length, bytes.length));
+    }
+
+    private static int sourceLength(Encoded logged) {
+        byte[] bytes = logged.bytes();
+        if (logged.serializer() != SERIALIZER || bytes.length <= HEADER_BYTES) {
+            return 0;
+        }
+        int length = ByteBuffer.wrap(bytes).getShort(Integer.BYTES);
+        byte kind = bytes[HEADER_BYTES];
+        boolean known = (kind == CALLER && length > 1) || (kind == DEPENDENCY && length == DEPENDENCY_BYTES);
+        return known && length <= bytes.length - HEADER_BYTES ? length : 0;
+    }
+}

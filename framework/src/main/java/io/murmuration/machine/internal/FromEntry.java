@@ -1,0 +1,17 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.Command;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+
+/** Stands in for a sent command whose entry names the entry that has sent it. A group's own client takes it. */
+public record FromEntry<R>(UUID group, long index, Command<R> command) implements Command<FromEntry.Logged<R>> {
+    /** The command's reply, which must not be void, and the receiving entry. */
+    public record Logged<R>(UUID group, long index, R reply) {}
+
+    /** An effect handler that delivers commands in this way, so that each completion names the receiving entry. */
+    public interface Handler {
+        /** Is called in place of the handler's usual method, with the entry that has emitted the effect. */
+        CompletionStage<? extends Logged<?>> send(Object effect, UUID group, long index);
+    }
+}
