@@ -104,8 +104,15 @@ public interface GatewayMessage {
      * @param askedAt the time of the call ({@code System.nanoTime})
      * @param deadline when the caller stops waiting, on the same clock
      * @param outcome completed with the decoded reply
+     * @param essential whether it is never refused for lack of time
      */
-    record Ask(Encoded command, long askedAt, long deadline, PendingResult outcome) implements Asked {}
+    record Ask(Encoded command, long askedAt, long deadline, PendingResult outcome, boolean essential)
+            implements Asked {
+        /** Creates the command of an ordinary caller. */
+        public Ask(Encoded command, long askedAt, long deadline, PendingResult outcome) {
+            this(command, askedAt, deadline, outcome, false);
+        }
+    }
 
     /**
      * A read of this node's state.

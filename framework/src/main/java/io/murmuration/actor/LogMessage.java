@@ -60,8 +60,9 @@ public sealed interface LogMessage
      *
      * @param index the last applied index
      * @param results what the entries since the last such message returned, if that is to be stored
+     * @param busyNanos the time spent on folds and dry runs since then
      */
-    record Applied(long index, ResultTracker.@Nullable Range results) implements Local {}
+    record Applied(long index, ResultTracker.@Nullable Range results, long busyNanos) implements Local {}
 
     /** From Machine: store the hash of its state. */
     record NoteState(StoreRecord.StateNoted hash) implements Local {}

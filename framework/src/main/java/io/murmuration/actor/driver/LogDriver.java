@@ -47,6 +47,7 @@ public final class LogDriver {
         this.timer = new WakeTimer(host);
         this.budget = budget;
         this.memory = budget.join(MemoryUse.LOGS, () -> host.toLog(new LogMessage.Wake()));
+        core.measureFolds();
     }
 
     /** Declares that the group holds entities. Called before the first message. */
@@ -102,7 +103,8 @@ public final class LogDriver {
             if (m.results() != null) {
                 core.noteResults(m.results().results(), m.results().followsSnapshot());
             }
-            return core.applied(m.index());
+            perform(core.applied(m.index()));
+            return core.folded(m.busyNanos(), now);
         } else if (message instanceof StoreMessage.EntriesRead m) {
             return core.entriesRead(m.number(), m.entries(), m.failure(), now);
         } else if (message instanceof LogMessage.NoteState m) {
@@ -132,7 +134,8 @@ public final class LogDriver {
         } else if (message instanceof LogMessage.TransferStep m) {
             return core.handOver(m.term(), m.step(), now);
         } else if (message instanceof LogMessage.MachineReady m) {
-            return core.machineReady(m.index());
+            perform(core.machineReady(m.index()));
+            return core.folded(0, now);
         } else if (message instanceof SnapshotsMessage.Compact m) {
             return core.compact(m.snapshot(), now);
         } else if (message instanceof SnapshotsMessage.Lost m) {
@@ -177,6 +180,8 @@ public final class LogDriver {
             return core.open(wire.from(), rpc, moment(now));
         } else if (wire.body() instanceof ClientRpc.Control rpc) {
             return core.control(wire.from(), rpc, moment(now));
+        } else if (wire.body() instanceof ClientRpc.Deadlines rpc) {
+            core.deadlines(rpc, now);
         }
         return List.of();
     }

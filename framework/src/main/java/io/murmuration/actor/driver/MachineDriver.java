@@ -66,6 +66,9 @@ public final class MachineDriver implements Port {
     private boolean loggedSkipped;
     private boolean checkedRows;
     private long obsoleteUntil;
+
+    /** The time spent on folds and dry runs that Log has not been told yet. */
+    private long busyNanos;
     /** The only fields that background jobs read. */
     private volatile boolean hashCancelled;
 
@@ -158,9 +161,10 @@ public final class MachineDriver implements Port {
     }
 
     private void handle(MachineMessage message) {
-        perform(decide(message));
+        boolean folds = message instanceof MachineMessage.Committed || message instanceof MachineMessage.Slice;
+        perform(folds ? timed(() -> decide(message)) : decide(message));
         if (core.waitsForNode()) {
-            perform(core.slice());
+            perform(timed(core::slice));
         }
         Backing disk = backing();
         TableFailed failure = disk == null ? null : disk.failure();
@@ -177,7 +181,9 @@ public final class MachineDriver implements Port {
             perform(feed.step());
             timer.ensure(feed.wakeAt());
         }
+        long began = host.nanos();
         leading.step();
+        busyNanos += folds || message instanceof MachineMessage.ForLeader ? host.nanos() - began : 0;
         if (message instanceof MachineMessage.Wake) {
             scan.wake();
         }
@@ -194,6 +200,13 @@ public final class MachineDriver implements Port {
             timer.ensure(stateHashes.wakeAt());
             timer.ensure(exchange.wakeAt());
         }
+    }
+
+    private List<Effect> timed(Supplier<List<Effect>> folds) {
+        long began = host.nanos();
+        List<Effect> effects = folds.get();
+        busyNanos += host.nanos() - began;
+        return effects;
     }
 
     private @Nullable Backing backing() {
@@ -377,7 +390,8 @@ public final class MachineDriver implements Port {
 
     @Override
     public void applied(long index) {
-        host.toLog(new LogMessage.Applied(index, results == null ? null : results.take()));
+        host.toLog(new LogMessage.Applied(index, results == null ? null : results.take(), busyNanos));
+        busyNanos = 0;
         ReplicaSchema schema = core.appliedState().schema();
         if (schema != null && schema.obsoleteUntil() > obsoleteUntil) {
             obsoleteUntil = schema.obsoleteUntil();

@@ -42,6 +42,7 @@ final class ClientFormats {
     private static final int OVERLOADED = 2;
     private static final int CLOSED = 3;
     private static final int UNKNOWN_TYPE = 4;
+    private static final int TOO_LATE = 5;
 
     private ClientFormats() {}
 
@@ -50,6 +51,7 @@ final class ClientFormats {
         return List.of(
                 client("go", Open.class, (out, it) -> out.number(it.batch()), in -> new Open(in.uuid(), in.number())),
                 client("gp", Propose.class, ClientFormats::write, ClientFormats::propose),
+                client("gt", ClientRpc.Deadlines.class, ClientFormats::write, ClientFormats::deadlines),
                 client("gr", Refused.class, ClientFormats::write, ClientFormats::refused),
                 client(
                         "gd",
@@ -139,6 +141,22 @@ final class ClientFormats {
                 refusal(in),
                 in.optional(BinaryInput::text),
                 in.flag());
+    }
+
+    private static void write(BinaryOutput out, ClientRpc.Deadlines message) {
+        out.number(message.missedTimeoutMillis());
+        out.list(message.commands(), (to, each) -> {
+            to.number(each.sequence());
+            to.number(each.leftMillis());
+            to.number(each.timeoutMillis());
+        });
+    }
+
+    private static ClientRpc.Deadlines deadlines(BinaryInput in) {
+        return new ClientRpc.Deadlines(
+                in.uuid(),
+                in.number(),
+                in.list(from -> new ClientRpc.TimeLeft(from.number(), from.number(), from.number())));
     }
 
     private static void write(BinaryOutput out, Outcomes message) {
@@ -279,6 +297,7 @@ final class ClientFormats {
             case OVERLOADED -> OVERLOADED;
             case CLOSED -> CLOSED;
             case UNKNOWN_TYPE -> UNKNOWN_TYPE;
+            case TOO_LATE -> TOO_LATE;
         };
     }
 
@@ -289,6 +308,7 @@ final class ClientFormats {
             case OVERLOADED -> Refusal.OVERLOADED;
             case CLOSED -> Refusal.CLOSED;
             case UNKNOWN_TYPE -> Refusal.UNKNOWN_TYPE;
+            case TOO_LATE -> Refusal.TOO_LATE;
             default -> throw new MalformedException("Refusal kind " + code + " is unknown.");
         };
     }

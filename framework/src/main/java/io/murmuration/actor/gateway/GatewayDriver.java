@@ -28,6 +28,7 @@ import io.murmuration.actor.wait.WaitDriver;
 import io.murmuration.actor.watch.Subscriptions;
 import io.murmuration.core.apply.IndexedReply;
 import io.murmuration.core.apply.KeyLookup;
+import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
 import io.murmuration.core.client.ClientView;
@@ -161,6 +162,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     private boolean replicaUp;
     private long replicaStarts;
     private MachineActivity activity;
+    private @Nullable ReadQueue readQueue;
     /** The voters as last reported, for the status of a replica that waits to be added. */
     private List<String> voters = List.of();
 
@@ -314,7 +316,8 @@ public final class GatewayDriver implements ClientDriver.Host {
             forward(read);
             return;
         }
-        Request request = new Request(++lastNumber, asked.askedAt(), asked.deadline());
+        boolean essential = asked instanceof GatewayMessage.Ask command && command.essential();
+        Request request = new Request(++lastNumber, asked.askedAt(), asked.deadline(), essential);
         List<Effect> effects;
         if (asked instanceof GatewayMessage.Ask ask) {
             commands.put(request.number(), ask.outcome());
@@ -489,6 +492,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         verifier.replicaUp();
         releases.replicaUp(machine);
         activity = machine;
+        readQueue = new ReadQueue(group, settings.electionTimeout(), machine, port::nanos, resumption());
         lag.reset();
         leads.set(false);
         subscriptions.up(host::toMachine);
@@ -755,16 +759,16 @@ public final class GatewayDriver implements ClientDriver.Host {
         }
         ReadsDone done = new ReadsDone(query.handedOver(), query.numbers());
         CompletionDispatcher readers = completions.forAnotherThread();
-        ReadBatch batch = new ReadBatch(asked, machine, readers, port, done, answers, resumption(query.index()));
+        ReadBatch batch = new ReadBatch(asked, Objects.requireNonNull(readQueue), readers, port, done, answers);
         host.toMachine(new MachineMessage.Read(query.index(), batch));
     }
 
     /** After a restart of the replica, the client hands the unanswered reads over again by itself. */
-    private Consumer<ReadBatch> resumption(long index) {
+    private Consumer<Consumer<ReadContext>> resumption() {
         long starts = replicaStarts;
         return rest -> port.tell(new GatewayMessage.Task("resume reads", () -> {
             if (replicaUp && starts == replicaStarts) {
-                host.toMachine(new MachineMessage.Read(index, rest));
+                host.toMachine(new MachineMessage.Read(0, rest));
             }
         }));
     }

@@ -145,7 +145,8 @@ final class GatewayPurges {
                             now
                                     + Math.min(
                                             purge.call.deadline() - now,
-                                            settings.askTimeout().toNanos())),
+                                            settings.askTimeout().toNanos()),
+                            true),
                     ENTRY);
         }
     }

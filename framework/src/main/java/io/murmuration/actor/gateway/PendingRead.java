@@ -49,6 +49,10 @@ final class PendingRead {
         return remote;
     }
 
+    long timeout() {
+        return read.deadline() - read.askedAt();
+    }
+
     boolean isOverdue(long now) {
         return now - read.deadline() >= 0;
     }
@@ -65,9 +69,6 @@ final class PendingRead {
      */
     void carryOut(ReadContext context, CompletionDispatcher completions, GatewayPort port) {
         running = true;
-        if (outcome().isSettled()) {
-            return;
-        }
         try {
             Object value = read.query().answer(context);
             completions.decided(outcome(), caller -> caller.complete(value));

@@ -1,7 +1,6 @@
 package io.murmuration.actor.gateway;
 
 import io.murmuration.actor.GatewayMessage;
-import io.murmuration.actor.MachineActivity;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.apply.entities.TableMemory;
@@ -21,60 +20,96 @@ final class ReadBatch implements Consumer<ReadContext> {
     record Numbered(long number, PendingRead read) {}
 
     private final Queue<Numbered> reads;
-    private final MachineActivity machine;
+    private final ReadQueue queue;
     private final CompletionDispatcher readers;
     private final GatewayPort gateway;
     private final GatewayMessage done;
     private final AnswerWindow window;
 
-    /** Hands the rest of the batch to the Machine again. */
-    private final Consumer<ReadBatch> resume;
+    private long queuedAt;
 
     ReadBatch(
             Queue<Numbered> reads,
-            MachineActivity machine,
+            ReadQueue queue,
             CompletionDispatcher readers,
             GatewayPort gateway,
             GatewayMessage done,
-            AnswerWindow window,
-            Consumer<ReadBatch> resume) {
+            AnswerWindow window) {
         this.reads = reads;
-        this.machine = machine;
+        this.queue = queue;
         this.readers = readers;
         this.gateway = gateway;
         this.done = done;
         this.window = window;
-        this.resume = resume;
     }
 
     @Override
     public void accept(ReadContext context) {
-        MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
+        queue.add(this, context);
+    }
+
+    /** Refuses the reads that the queue does not admit, and returns whether any remain. */
+    boolean admit(long now) {
+        queuedAt = now;
+        List<Long> refused = new ArrayList<>(0);
+        for (int left = reads.size(); left > 0; left--) {
+            Numbered next = reads.remove();
+            if (queue.admits(next.read())) {
+                reads.add(next);
+            } else {
+                refuse(next.read());
+                refused.add(next.number());
+            }
+        }
+        if (!refused.isEmpty()) {
+            readers.tell();
+            gateway.tell(new GatewayDriver.ReadsAnswered(refused));
+        }
+        if (reads.isEmpty()) {
+            gateway.tell(done);
+        }
+        return !reads.isEmpty();
+    }
+
+    private void refuse(PendingRead read) {
+        readers.decided(read.outcome(), caller -> caller.fail(queue.refusal(read)));
+    }
+
+    /** Returns false if the rest must wait. The queue is then resumed later. */
+    boolean run(ReadContext context) {
         try {
             if (!carryOut(context)) {
-                return;
+                return false;
             }
         } finally {
-            machine.begin(interrupted);
             readers.tell();
         }
         gateway.tell(done);
+        return true;
     }
 
-    /** Returns false if the rest must wait. */
     private boolean carryOut(ReadContext context) {
         TableMemory memory = TableMemory.of(context.state());
         while (!reads.isEmpty()) {
-            if (!window.admits(() -> resume.accept(this))) {
+            if (queue.isTurnOver()) {
+                queue.resume();
+                return false;
+            }
+            if (!window.admits(queue::resume)) {
                 return false;
             }
             List<Long> part = new ArrayList<>();
             long usedBefore = memory.usedBytes();
             long allocatedBefore = gateway.allocatedBytes();
             long bytes = 0;
-            while (!reads.isEmpty() && bytes < PART_BYTES) {
+            while (!reads.isEmpty() && bytes < PART_BYTES && !queue.isTurnOver()) {
                 Numbered next = reads.remove();
-                next.read().carryOut(context, readers, gateway);
+                if (queue.isLate(next.read(), queuedAt)) {
+                    refuse(next.read());
+                } else if (!next.read().outcome().isSettled()) {
+                    next.read().carryOut(context, readers, gateway);
+                    queue.served(queuedAt);
+                }
                 part.add(next.number());
                 // An answer has no size until it is encoded, but it cannot hold more than its query has allocated.
                 bytes = Math.max(memory.usedBytes() - usedBefore, gateway.allocatedBytes() - allocatedBefore);

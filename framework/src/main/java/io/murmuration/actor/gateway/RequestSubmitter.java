@@ -182,7 +182,8 @@ public final class RequestSubmitter {
 
     CompletionStage<Void> submit(SystemCommand intervention, Duration timeout) {
         long now = port.nanos();
-        return tell(new GatewayMessage.Ask(intervention.encoded(), now, now + nanos(timeout), new PendingResult()));
+        return tell(
+                new GatewayMessage.Ask(intervention.encoded(), now, now + nanos(timeout), new PendingResult(), true));
     }
 
     CompletionStage<Void> intervene(SystemCommand intervention, Duration timeout) {
@@ -219,10 +220,11 @@ public final class RequestSubmitter {
 
     private <R> CompletionStage<R> send(@Nullable Source source, Encoded command, long askedAt, long deadline) {
         PendingResult result = new PendingResult();
-        if (source instanceof Source.Dependency) {
+        boolean fromShard = source instanceof Source.Dependency;
+        if (fromShard) {
             result.askForEntry();
         }
-        return tell(new GatewayMessage.Ask(SourcedCommand.wrap(source, command), askedAt, deadline, result));
+        return tell(new GatewayMessage.Ask(SourcedCommand.wrap(source, command), askedAt, deadline, result, fromShard));
     }
 
     private <R> CompletionStage<R> tooLarge(Encoded command) {

@@ -65,7 +65,7 @@ public final class Client {
     public List<Effect> ask(Request request, Encoded command, long now) {
         List<Effect> out = new ArrayList<>(0);
         if (admit(request, out)) {
-            commands.ask(request, command, out);
+            commands.ask(request, command, now, out);
             flushSoon(out);
         }
         return out;
@@ -327,9 +327,9 @@ public final class Client {
         } else if (answer instanceof ClientRpc.ReadRefused refused) {
             reads.refused(refused, now);
         } else if (answer instanceof ClientRpc.Answer answered && queries != null) {
-            queries.answered(from, answered, out);
+            queries.answered(from, answered, now, out);
         } else if (answer instanceof ClientRpc.QueryRefused refused && queries != null) {
-            queries.refused(from, refused, now);
+            queries.refused(from, refused, now, out);
         } else if (answer instanceof ClientRpc.ControlReply controlReply) {
             adminRequests.controlReply(from, controlReply, now, out);
         }

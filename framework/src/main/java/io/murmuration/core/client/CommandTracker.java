@@ -41,6 +41,7 @@ final class CommandTracker {
     private final CommandBacklog backlog = new CommandBacklog();
     private final SendWindow inFlight;
 
+    private CommandAdmission admission;
     private UUID gatewayId;
     private long session;
     /** When the session was last known to be alive; undefined before it is opened. */
@@ -62,12 +63,13 @@ final class CommandTracker {
         this.search = search;
         this.random = random;
         this.inFlight = new SendWindow(settings.tNanos(), settings.crowd());
+        admission = new CommandAdmission(settings.tNanos());
         gatewayId = newGatewayId();
     }
 
     // ---- requests
 
-    void ask(Request request, Encoded command, List<Effect> out) {
+    void ask(Request request, Encoded command, long now, List<Effect> out) {
         long lowest = backlog.lowestOr(nextSequence);
         // The limit may equal that of a command, which does not count its source.
         boolean alone = backlog.isEmpty() && SourcedCommand.hasSource(command);
@@ -81,6 +83,10 @@ final class CommandTracker {
             Duration after = settings.retryAfter(overloads);
             String sentence = ErrorMessages.tooManySequenceNumbers(settings.group(), lowest, AHEAD_MAX, after);
             out.add(new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after));
+            return;
+        }
+        if (search.known() && admission.refuses(request, backlog.size(), now)) {
+            out.add(tooLate(request));
             return;
         }
         backlog.add(new PendingCommand(request, command, nextSequence++));
@@ -109,8 +115,29 @@ final class CommandTracker {
             return;
         }
         for (List<PendingCommand> next = backlog.next(inFlight); !next.isEmpty(); next = backlog.next(inFlight)) {
-            propose(next, now, out);
+            if (!refuseLate(next, now, out)) {
+                propose(next, now, out);
+            }
         }
+        admission.heldBack(backlog.firstUnsent() != null, nextSequence - 1);
+    }
+
+    /** Returns whether there were any. */
+    private boolean refuseLate(List<PendingCommand> commands, long now, List<Effect> out) {
+        int before = backlog.size();
+        for (PendingCommand command : commands) {
+            if (admission.isLate(command, now)) {
+                remove(command);
+                out.add(tooLate(command.request));
+            }
+        }
+        return backlog.size() < before;
+    }
+
+    private Effect.Fail tooLate(Request request) {
+        Duration after = settings.electionTimeout();
+        return new Effect.Fail(
+                request.number(), Failure.OVERLOADED, ErrorMessages.tooLate(settings.group(), request, after), after);
     }
 
     /**
@@ -151,6 +178,7 @@ final class CommandTracker {
             proposals.add(new ClientRpc.Proposal(command.sequence, command.command));
         }
         inFlight.sent(batch, commands);
+        admission.sent(batch.number, now);
         search.asking();
         long lowest = backlog.lowestOr(nextSequence);
         out.add(new Effect.Send(
@@ -163,6 +191,7 @@ final class CommandTracker {
             return;
         }
         turn = search.turns();
+        admission = new CommandAdmission(settings.tNanos());
         opening = null;
         backoffUntil = Deadline.NEVER;
         overloads = 0;
@@ -211,6 +240,7 @@ final class CommandTracker {
 
     private void settle(PendingCommand command, Outcome outcome, long now, List<Effect> out) {
         inFlight.answered(command, now);
+        admission.answered(command, now);
         // The session is idle from when the command was logged, which can be long before its outcome arrives.
         if (command.session == session && command.firstSentAt - usedAt > 0) {
             usedAt = command.firstSentAt;
@@ -248,6 +278,10 @@ final class CommandTracker {
             return;
         }
         follow();
+        if (refused.asksForDeadlines()) {
+            out.add(new Effect.Send(from, admission.deadlines(refused, backlog, now)));
+            return;
+        }
         boolean current = opening != null && refused.sequences().isEmpty() && opening.number == refused.batch();
         if (current) {
             opening = null;
@@ -262,10 +296,14 @@ final class CommandTracker {
             }
             command.refusal = refused.refusal();
             boolean open = command.batch != null && command.batch.number == refused.batch();
-            if (open && refused.refusal() == ClientRpc.Refusal.UNKNOWN_TYPE) {
+            boolean late = refused.refusal() == ClientRpc.Refusal.TOO_LATE;
+            if (late && !command.copies.mayTakeEffect()) {
+                remove(command);
+                out.add(tooLate(command.request));
+            } else if (open && refused.refusal() == ClientRpc.Refusal.UNKNOWN_TYPE) {
                 unsupported(command, from, now, out);
             } else if (open) {
-                current = true;
+                current = !late;
                 inFlight.release(command);
                 backlog.sendAgain(command);
             }
@@ -304,6 +342,7 @@ final class CommandTracker {
         }
         List<PendingCommand> all = backlog.removeAll();
         inFlight.releaseAll();
+        admission = new CommandAdmission(settings.tNanos());
         gatewayId = newGatewayId();
         session = 0;
         ended = false;
@@ -364,6 +403,9 @@ final class CommandTracker {
         if (search.known() && inFlight.isBehindOtherGroups()) {
             String sentence = ErrorMessages.behindOtherGroups(group, request, now);
             return new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, settings.retryAfter(0));
+        }
+        if (search.known() && admission.isBusy(now)) {
+            return tooLate(request);
         }
         String sentence = search.known() && !inFlight.isEmpty()
                 ? ErrorMessages.behindOthers(group, request, search, now)

@@ -79,6 +79,13 @@ final class ErrorMessages {
                 after.toMillis());
     }
 
+    /** Under overload most requests get this, so it avoids the cost of a format. */
+    static String tooLate(String group, Request request, Duration after) {
+        return "Group " + group + " gets more commands than it can answer within their timeout ("
+                + millis(request.timeout()) + " ms). This one was not applied. Retry in " + after.toMillis()
+                + " ms or later, or reduce the load.";
+    }
+
     static String noLeader(String group, Request request, LeaderSearch search, long now) {
         return String.format(
                 Locale.ROOT,

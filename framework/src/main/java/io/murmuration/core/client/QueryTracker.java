@@ -62,6 +62,17 @@ final class QueryTracker {
 
     private long bytes;
 
+    /** When each node last answered a query. Bounded by the list of nodes. */
+    private final Map<String, Progress> progress = new HashMap<>();
+
+    /** Since when queries have kept being refused by all members as overloaded, and when the last one was. */
+    private long overloadedSince;
+
+    private long overloadedAt = Deadline.NEVER;
+
+    /** A node has answered at one time a query that was sent at another. */
+    private record Progress(long sentAt, long answeredAt) {}
+
     /** The pending long polls. Their sender bounds them, so they do not count toward the limits here. */
     private int polls;
 
@@ -99,8 +110,13 @@ final class QueryTracker {
         long timer;
 
         int tries;
+
+        long sentAt;
         /** The refusals since the last pause. */
         int refusals;
+
+        /** Its pauses for overloaded members, each of which is twice as long as the last. */
+        int backoffs;
         /** The latest refusal, or null. */
         ClientRpc.@Nullable QueryRefused refused;
         /** The answer of a node that is too old to look up a key. It counts once the other nodes have been tried. */
@@ -145,6 +161,7 @@ final class QueryTracker {
         nodes = List.copyOf(now);
         avoided.keySet().removeIf(node -> !isTarget(node));
         overloaded.retainAll(nodes);
+        progress.keySet().retainAll(nodes);
     }
 
     /** Sets the node to try first. Queries that wait for another node, which may have left long ago, go to it too. */
@@ -191,6 +208,7 @@ final class QueryTracker {
             schedule(asked, now + held + (settings.tNanos() << Math.min(asked.tries, DOUBLINGS_MAX)));
             retries += Math.min(asked.tries, 1);
             asked.tries++;
+            asked.sentAt = now;
             long timeoutMillis = Math.max(1, (asked.request.deadline() - now) / 1_000_000);
             out.add(new Effect.SendQuery(
                     node, new ClientRpc.Query(gatewayId, asked.request.number(), asked.query, timeoutMillis)));
@@ -259,7 +277,7 @@ final class QueryTracker {
     // ---- replies
 
     /** Completes a query with the first reply from any node, and ignores later ones. */
-    void answered(String from, ClientRpc.Answer answer, List<Effect> out) {
+    void answered(String from, ClientRpc.Answer answer, long now, List<Effect> out) {
         if (!answer.gatewayId().equals(gatewayId)) {
             return;
         }
@@ -269,6 +287,9 @@ final class QueryTracker {
         Asked asked = open.get(answer.id());
         if (asked == null) {
             return;
+        }
+        if (asked.hold == null && from.equals(asked.node) && isTarget(from)) {
+            progress.put(from, new Progress(asked.sentAt, now));
         }
         Effect.QueryAnswer result = new Effect.QueryAnswer(asked.request.number(), answer.index(), answer.reply());
         boolean tooOld = KeyedCommand.isKeyed(asked.query)
@@ -286,7 +307,7 @@ final class QueryTracker {
     }
 
     /** Retries on another node immediately, but pauses for T / 5 after as many refusals as there are nodes. */
-    void refused(String from, ClientRpc.QueryRefused refused, long now) {
+    void refused(String from, ClientRpc.QueryRefused refused, long now, List<Effect> out) {
         if (!refused.gatewayId().equals(gatewayId)) {
             return;
         }
@@ -311,10 +332,34 @@ final class QueryTracker {
         timers.remove(asked);
         if (asked.refusals < nodes.size()) {
             enqueue(asked);
+        } else if (refused.refusal() == Refusal.OVERLOADED && isOverloadedForLong(asked, now)) {
+            remove(asked);
+            out.add(tooLate(asked, "", now));
         } else {
             asked.refusals = 0;
-            schedule(asked, now + settings.tNanos() / 5);
+            boolean backsOff = asked.hold == null && refused.refusal() == Refusal.OVERLOADED;
+            schedule(
+                    asked,
+                    now + ((settings.tNanos() / 5) << (backsOff ? Math.min(asked.backoffs++, DOUBLINGS_MAX) : 0)));
         }
+    }
+
+    /** Retries carry a burst past the members' limits. Once they have gone on for a timeout, they only add load. */
+    private boolean isOverloadedForLong(Asked asked, long now) {
+        if (asked.hold != null || asked.declined != null) {
+            return false;
+        }
+        if (overloadedAt == Deadline.NEVER || now - overloadedAt > 2 * settings.tNanos()) {
+            overloadedSince = now;
+        }
+        overloadedAt = now;
+        return now - overloadedSince >= asked.request.timeout();
+    }
+
+    /** Whether its node is working through the queries before it, so that a copy elsewhere would be wasted. */
+    private boolean isQueued(Asked asked, long now) {
+        Progress last = asked.waiting && asked.hold == null ? progress.get(asked.node) : null;
+        return last != null && asked.sentAt - last.sentAt() >= 0 && now - last.answeredAt() < settings.tNanos() / 2;
     }
 
     // ---- timers
@@ -364,6 +409,10 @@ final class QueryTracker {
         while (!timers.isEmpty() && Deadline.due(timers.first().timer, now)) {
             Asked asked = timers.first();
             timers.remove(asked);
+            if (isQueued(asked, now)) {
+                schedule(asked, now + settings.tNanos() / 2);
+                continue;
+            }
             if (asked.waiting && asked.node != null) {
                 avoid(asked.node, now);
             }
@@ -391,7 +440,9 @@ final class QueryTracker {
     void sendOverdueTo(String leader, long now) {
         for (Asked asked : timers) {
             boolean overdue = asked.waiting && asked.hold == null && now - asked.request.askedAt() >= settings.tNanos();
-            asked.next = overdue && asked.declined == null && !asked.asked.contains(leader) ? leader : null;
+            asked.next = overdue && !isQueued(asked, now) && asked.declined == null && !asked.asked.contains(leader)
+                    ? leader
+                    : null;
         }
         resend(asked -> asked.next != null);
     }

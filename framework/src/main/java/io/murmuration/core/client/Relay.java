@@ -97,6 +97,7 @@ public final class Relay {
 
     private static boolean isForLog(ClientRpc message) {
         return message instanceof ClientRpc.Propose
+                || message instanceof ClientRpc.Deadlines
                 || message instanceof ClientRpc.Open
                 || message instanceof ClientRpc.ReadIndex
                 || message instanceof ClientRpc.Control;

@@ -51,6 +51,11 @@ final class SentCopies {
         return !countLost && open.length <= 1;
     }
 
+    /** Whether no more than this many copies may take effect. */
+    boolean atMost(int count) {
+        return !countLost && open.length <= count;
+    }
+
     int sent() {
         return sent;
     }

@@ -17,6 +17,7 @@ final class DryRunGate {
     static final int ENTRIES_MAX = 256;
 
     private long number;
+    private int requested;
     private boolean waiting;
     private boolean continues;
     private long overdueAt = Deadline.NEVER;
@@ -31,8 +32,14 @@ final class DryRunGate {
         return waiting;
     }
 
+    /** How many of the queued entries the awaited result may refer to. */
+    int reserved() {
+        return waiting ? requested : 0;
+    }
+
     DryRun request(List<Entry> entries, VoterTypes voters) {
         waiting = true;
+        requested = entries.size();
         return new DryRun(++number, entries, continues, true, voters);
     }
 

@@ -1,5 +1,6 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Proposal;
@@ -78,6 +79,9 @@ final class Leader {
     private final MembershipCoordinator coordinator;
     private final FeatureActivation activation;
     private final DryRunGate dryRun = new DryRunGate();
+    private final FoldWindow folds;
+    private final CommitWindow commits;
+    private final DeadlineCheck deadlines;
     /** A reading of both clocks, from which configuration entries get their timestamps. */
     private Moment clocks;
     /** When the next snapshot may be requested. */
@@ -98,6 +102,9 @@ final class Leader {
         this.proposals = proposals;
         this.term = term;
         this.noOp = state.tail().lastIndex() + 1;
+        this.folds = new FoldWindow(state.settings().timeoutNanos(), noOp);
+        this.commits = new CommitWindow(state.settings().timeoutNanos());
+        this.deadlines = new DeadlineCheck(state, proposals);
         this.epoch = Epoch.begin(state.self(), term, state.tail().last(), at.nanos(), at.millis());
         this.replication = new Replication(state, epoch, at.nanos());
         this.settings = new SettingsCheck(state, term);
@@ -168,7 +175,7 @@ final class Leader {
             return;
         }
         beforeFirstCommand &= message.proposals().isEmpty();
-        proposals.add(state, node, message, at.millis());
+        proposals.add(state, node, message, at);
         askForFlush(at.nanos());
     }
 
@@ -271,7 +278,7 @@ final class Leader {
             state.emit(new Effect.NotAppended(term, excess, "the log is full"));
         }
         if (!accepted.isEmpty()) {
-            proposals.add(accepted, at.millis());
+            proposals.add(accepted, at);
             askForFlush(at.nanos());
         }
     }
@@ -281,7 +288,7 @@ final class Leader {
             refuse(node, new Refused(message.gatewayId(), message.batch(), List.of(), Refusal.OVERLOADED, own(), true));
             return;
         }
-        proposals.add(node, message, at.millis());
+        proposals.add(node, message, at);
         askForFlush(at.nanos());
     }
 
@@ -392,8 +399,14 @@ final class Leader {
      */
     void flush(long now) {
         while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin(now)) {
+            int room = room();
+            if (room == 0) {
+                deadlines.backlogged(now);
+                return;
+            }
+            folds.began(state.tail().lastIndex() + 1, now);
             if (!state.dryRuns() || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
-                append(takeBatch(replication.throttle().batchBytes(now), Integer.MAX_VALUE), now);
+                append(takeBatch(replication.throttle().batchBytes(now), room, now), now);
             } else if (dryRun.isWaiting() || rollout.holdsBack()) {
                 return;
             } else if (dryRun.addsResults()
@@ -402,7 +415,8 @@ final class Leader {
                 return;
             } else {
                 long bytesMax = replication.throttle().batchBytes(now);
-                List<Entry> next = proposals.peek(state.tail().lastIndex(), term, bytesMax, DryRunGate.ENTRIES_MAX);
+                List<Entry> next = proposals.peek(
+                        state.tail().lastIndex(), term, bytesMax, Math.min(room, DryRunGate.ENTRIES_MAX));
                 state.emit(new Effect.RunDry(dryRun.request(next, rollout.voters(now))));
                 dryRun.expectBy(
                         Deadline.after(now, DRY_RUN_TIMEOUTS * state.settings().timeoutNanos()));
@@ -420,18 +434,28 @@ final class Leader {
             return;
         }
         if (result.first() != null) {
-            proposals.addFirst(result.first(), millisAt(now));
+            proposals.addFirst(result.first(), new Moment(now, millisAt(now)));
         } else if (result.successors() != null) {
             rollout.deferred(result.successors(), now);
         } else {
-            append(DryRunGate.decided(takeBatch(BATCH_BYTES, result.count()), result), now);
+            append(DryRunGate.decided(takeBatch(BATCH_BYTES, result.count(), now), result), now);
         }
         flush(now);
     }
 
-    private List<Entry> takeBatch(long bytesMax, int countMax) {
+    /** How many entries can be committed and applied soon. */
+    private int room() {
+        long last = state.tail().lastIndex();
+        return state.measuresFolds()
+                ? Math.min(folds.room(last - state.applied()), commits.room(last - state.commit()))
+                : Integer.MAX_VALUE;
+    }
+
+    private List<Entry> takeBatch(long bytesMax, int countMax, long now) {
+        long waited = proposals.waitedNanos(now);
         List<Entry> batch = proposals.take(state.tail().lastIndex(), term, bytesMax, countMax);
         lastSize = proposals.isEmpty() ? batch.size() : 0;
+        deadlines.taken(batch.size(), waited, now);
         return batch;
     }
 
@@ -467,6 +491,19 @@ final class Leader {
         } else if (message instanceof LogRpc.LevelConfirmed confirmed) {
             activation.confirmed(from, confirmed, now);
         }
+    }
+
+    /** The Machine has applied more entries, and has spent this time on folds. */
+    void folded(long busyNanos, long now) {
+        boolean waited = folds.isFull();
+        folds.applied(state.applied(), busyNanos, now);
+        if (waited) {
+            flush(now);
+        }
+    }
+
+    void deadlines(ClientRpc.Deadlines message, long now) {
+        deadlines.told(message, now);
     }
 
     /** Called when more of this node's log has become durable. */
@@ -520,6 +557,7 @@ final class Leader {
     }
 
     void wake(long now) {
+        refusedAt = deadlines.wake(dryRun.reserved(), folds.latency(), now) ? now : refusedAt;
         replication.wake(now);
         flushThrottled(now);
         coordinator.wake(now);
@@ -544,6 +582,7 @@ final class Leader {
     long wakeAt() {
         long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), coordinator.wakeAt()), transfer.wakeAt());
         at = Deadline.earlier(at, rollout.wakeAt());
+        at = Deadline.earlier(at, deadlines.wakeAt());
         return Deadline.earlier(Deadline.earlier(at, dryRun.wakeAt()), activation.wakeAt());
     }
 
@@ -591,6 +630,8 @@ final class Leader {
             proposals.committed(commit);
             proposals.settle(state, null);
             batches.answered(commit, now);
+            commits.committed(commit, now);
+            folds.committed(commit, now);
             if (before < noOp) {
                 state.startup().level(commit);
                 reads.forEach(this::confirm);
@@ -637,6 +678,8 @@ final class Leader {
             state.append(batch, now);
         }
         batches.sent(state.tail().lastIndex(), now);
+        commits.appended(state.tail().lastIndex(), state.commit(), now);
+        folds.appended(state.tail().lastIndex(), now);
         replication.feedAll(now);
         leaveQuiescence();
     }

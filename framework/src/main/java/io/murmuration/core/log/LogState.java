@@ -41,6 +41,7 @@ final class LogState {
     private long commit;
     private long pieceProgress;
     private boolean dryRunsRequired;
+    private boolean measuresFolds;
     private boolean leading;
     private boolean mayStand;
     private boolean wasMember;
@@ -374,6 +375,14 @@ final class LogState {
 
     void requireDryRuns() {
         dryRunsRequired = true;
+    }
+
+    void measureFolds() {
+        measuresFolds = true;
+    }
+
+    boolean measuresFolds() {
+        return measuresFolds;
     }
 
     boolean dryRuns() {

@@ -12,18 +12,20 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.SourcedCommand;
+import io.murmuration.core.model.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -51,68 +53,20 @@ final class Proposals {
     /** The Machine's own entries have this in place of a Gateway, and no node. They get no refusals. */
     private static final UUID MACHINE = new UUID(0, 0);
 
-    private final ArrayDeque<Copy> queue = new ArrayDeque<>();
+    private final ArrayDeque<QueuedMessage> queue = new ArrayDeque<>();
     /** The uncommitted runs in the log, in order. */
     private final ArrayDeque<Run> appended = new ArrayDeque<>();
     /** The runs from past leaderships whose outcome is unknown. */
     private final ArrayDeque<Run> doubts = new ArrayDeque<>();
     /** The messages with commands in {@link #queue} or {@link #appended}, by Gateway instance id, oldest first. */
-    private final Map<UUID, ArrayDeque<Copy>> uncommitted = new HashMap<>();
+    private final Map<UUID, ArrayDeque<QueuedMessage>> uncommitted = new HashMap<>();
 
     private int queued;
     private long queueBytes;
     private boolean flushAsked;
 
-    /** One message of a Gateway. Its payloads follow each other in the queue. */
-    private static final class Copy {
-        final String node;
-        final UUID gatewayId;
-        final long batch;
-        final long millis;
-        final List<Long> sequences;
-        final List<Payload> payloads;
-        int taken;
-        /** Whether a dry run has included it, so that it must stay in the queue. */
-        boolean peeked;
-        /** How many of its payloads are known to be committed. */
-        int committed;
-        /** No sequence number in this or an earlier uncommitted message of its Gateway is higher. */
-        long highestSequence;
-        /** For each payload, the number of the message that it stands for; null until a retry replaces one. */
-        private long @Nullable [] batches;
-
-        Copy(String node, UUID gatewayId, long batch, long millis, List<Long> sequences, List<Payload> payloads) {
-            this.node = node;
-            this.gatewayId = gatewayId;
-            this.batch = batch;
-            this.millis = millis;
-            this.sequences = sequences;
-            this.payloads = payloads;
-        }
-
-        long batchAt(int position) {
-            return batches == null ? batch : batches[position];
-        }
-
-        /** Assigns the payload to the later of two messages, and returns the number of the earlier one. */
-        long merge(int position, long retry) {
-            if (batches == null) {
-                batches = new long[payloads.size()];
-                Arrays.fill(batches, batch);
-            }
-            long before = batches[position];
-            batches[position] = Math.max(before, retry);
-            return Math.min(before, retry);
-        }
-
-        /** An {@link Open} has no sequence numbers. */
-        List<Long> sequences(int from, int until) {
-            return sequences.isEmpty() ? sequences : sequences.subList(from, until);
-        }
-    }
-
     /** Payloads {@code from} to {@code until} of a copy, appended consecutively in one term from {@code first} on. */
-    private record Run(Copy copy, int from, int until, EntryId first) {
+    private record Run(QueuedMessage copy, int from, int until, EntryId first) {
         long last() {
             return first.index() + until - from - 1;
         }
@@ -160,11 +114,11 @@ final class Proposals {
      * callers already have an outcome, so no refusal is sent.
      */
     void dropAbandoned(Propose message) {
-        ArrayDeque<Copy> copies = uncommitted.get(message.gatewayId());
+        ArrayDeque<QueuedMessage> copies = uncommitted.get(message.gatewayId());
         if (copies == null || copies.element().highestSequence >= message.lowest()) {
             return;
         }
-        Set<Copy> abandoned = copies.stream()
+        Set<QueuedMessage> abandoned = copies.stream()
                 .filter(copy -> !copy.peeked && copy.taken == 0 && copy.highestSequence < message.lowest())
                 .collect(Collectors.toSet());
         if (abandoned.isEmpty()) {
@@ -178,8 +132,8 @@ final class Proposals {
         }
     }
 
-    void add(LogState state, String node, Propose message, long millis) {
-        ArrayDeque<Copy> earlier = uncommitted.get(message.gatewayId());
+    void add(LogState state, String node, Propose message, Moment at) {
+        ArrayDeque<QueuedMessage> earlier = uncommitted.get(message.gatewayId());
         long highest = earlier == null ? 0 : earlier.getLast().highestSequence;
         List<Proposal> fresh = message.proposals();
         // Sequence numbers ascend within a message, so the first one shows whether it can contain a retry.
@@ -198,7 +152,7 @@ final class Proposals {
             Encoded command = logsSources ? proposal.command() : SourcedCommand.unwrap(proposal.command());
             payloads.add(new Payload.Proposed(message.session(), proposal.sequence(), message.lowest(), command));
         }
-        Copy copy = new Copy(node, message.gatewayId(), message.batch(), millis, sequences, payloads);
+        QueuedMessage copy = new QueuedMessage(node, message.gatewayId(), message.batch(), at, sequences, payloads);
         copy.highestSequence = highest;
         uncommitted
                 .computeIfAbsent(copy.gatewayId, gatewayId -> new ArrayDeque<>(2))
@@ -210,11 +164,11 @@ final class Proposals {
      * Merges the retries in a message into the copies that wait, and returns its other commands. The Gateway waits for
      * the later message, so the refusal of the earlier one only tells it that a single copy can take effect.
      */
-    private static List<Proposal> mergeRetries(LogState state, ArrayDeque<Copy> earlier, Propose message) {
+    private static List<Proposal> mergeRetries(LogState state, ArrayDeque<QueuedMessage> earlier, Propose message) {
         Map<Long, Proposal> fresh = new LinkedHashMap<>();
         message.proposals().forEach(proposal -> fresh.put(proposal.sequence(), proposal));
         Map<Long, List<Long>> replaced = new TreeMap<>();
-        for (Copy copy : earlier) {
+        for (QueuedMessage copy : earlier) {
             for (int at = copy.committed; at < copy.sequences.size(); at++) {
                 Long sequence = copy.sequences.get(at);
                 // The same message delivered twice replaces nothing.
@@ -231,29 +185,91 @@ final class Proposals {
         return List.copyOf(fresh.values());
     }
 
-    void add(String node, Open message, long millis) {
+    void add(String node, Open message, Moment at) {
         Payload open = new Payload.OpenSession(message.gatewayId(), node);
-        enqueue(new Copy(node, message.gatewayId(), message.batch(), millis, List.of(), List.of(open)));
+        enqueue(new QueuedMessage(node, message.gatewayId(), message.batch(), at, List.of(), List.of(open)));
     }
 
     /** Queues entries that the Machine has requested. */
-    void add(List<Payload> payloads, long millis) {
-        enqueue(new Copy("", MACHINE, 0, millis, List.of(), payloads));
+    void add(List<Payload> payloads, Moment at) {
+        enqueue(new QueuedMessage("", MACHINE, 0, at, List.of(), payloads));
     }
 
     /** Queues an entry of the Machine before all others. No dry run may be in flight. */
-    void addFirst(Payload payload, long millis) {
-        Copy copy = new Copy(
-                "", MACHINE, 0, queue.isEmpty() ? millis : queue.element().millis, List.of(), List.of(payload));
+    void addFirst(Payload payload, Moment at) {
+        QueuedMessage copy = new QueuedMessage(
+                "",
+                MACHINE,
+                0,
+                queue.isEmpty() ? at : new Moment(queue.element().queuedAt, queue.element().millis),
+                List.of(),
+                List.of(payload));
         queue.addFirst(copy);
         count(copy, 1);
+    }
+
+    /** How long the first entry has been in the queue, or 0. */
+    long waitedNanos(long now) {
+        return queue.isEmpty() ? 0 : now - queue.element().queuedAt;
+    }
+
+    /** Asks each Gateway for the deadlines that are missing, and again after an interval. */
+    void askForDeadlines(LogState state, long interval, long now) {
+        Map<UUID, List<Long>> missing = new LinkedHashMap<>();
+        for (QueuedMessage copy : queue) {
+            List<Long> sequences = copy.askedAt == Deadline.NEVER || now - copy.askedAt >= interval
+                    ? copy.withoutDeadline()
+                    : List.of();
+            if (!sequences.isEmpty()) {
+                copy.askedAt = now;
+                missing.computeIfAbsent(copy.gatewayId, gatewayId -> new ArrayList<>())
+                        .addAll(sequences);
+            }
+        }
+        missing.forEach((gatewayId, sequences) -> state.emit(new Effect.Answer(
+                Objects.requireNonNull(uncommitted.get(gatewayId)).element().node,
+                Refused.askingForDeadlines(gatewayId, sequences))));
+    }
+
+    void setDeadlines(ClientRpc.Deadlines message) {
+        ArrayDeque<QueuedMessage> copies = uncommitted.get(message.gatewayId());
+        if (copies != null) {
+            Map<Long, ClientRpc.TimeLeft> told = new HashMap<>();
+            message.commands().forEach(each -> told.put(each.sequence(), each));
+            copies.forEach(copy -> copy.setDeadlines(told));
+        }
+    }
+
+    /** Tests the queued entries after the first {@code reserved} in order, and definitely refuses the late ones. */
+    void shed(LogState state, int reserved, Predicate<DeadlineCheck.@Nullable Due> isLate) {
+        int skipped = 0;
+        int before = queued;
+        Map<Long, List<Long>> late = new TreeMap<>();
+        for (QueuedMessage copy : queue) {
+            int skips = Math.min(reserved - skipped, copy.payloads.size() - copy.taken);
+            skipped += skips;
+            copy.removeLate(copy.taken + skips, isLate, at -> {
+                late.computeIfAbsent(copy.batchAt(at), batch -> new ArrayList<>())
+                        .add(copy.sequences.get(at));
+                queued--;
+                queueBytes -= size(copy.payloads.get(at));
+            });
+            late.forEach((batch, sequences) -> state.emit(new Effect.Answer(
+                    copy.node, new Refused(copy.gatewayId, batch, sequences, Refusal.TOO_LATE, null, true))));
+            late.clear();
+        }
+        if (queued < before) {
+            queue.removeIf(copy -> copy.taken == copy.payloads.size());
+            uncommitted.values().forEach(copies -> copies.removeIf(copy -> copy.committed == copy.payloads.size()));
+            uncommitted.values().removeIf(ArrayDeque::isEmpty);
+        }
     }
 
     /** Returns what {@link #take} would, and leaves it in the queue. */
     List<Entry> peek(long lastIndex, long term, long bytesMax, int countMax) {
         List<Entry> batch = new ArrayList<>();
         long bytes = 0;
-        for (Copy copy : queue) {
+        for (QueuedMessage copy : queue) {
             for (Payload payload : copy.payloads.subList(copy.taken, copy.payloads.size())) {
                 bytes += ENTRY_BYTES + payload.size();
                 if (batch.size() == countMax || (!batch.isEmpty() && bytes > bytesMax)) {
@@ -270,7 +286,7 @@ final class Proposals {
     List<Entry> take(long lastIndex, long term, long bytesMax, int countMax) {
         List<Entry> batch = new ArrayList<>();
         long bytes = 0;
-        for (Copy copy = queue.peek(); copy != null; copy = queue.peek()) {
+        for (QueuedMessage copy = queue.peek(); copy != null; copy = queue.peek()) {
             int from = copy.taken;
             EntryId first = new EntryId(lastIndex + batch.size() + 1, term);
             boolean full = false;
@@ -301,7 +317,7 @@ final class Proposals {
     void committed(long commit) {
         for (Run next = appended.peek(); next != null && next.last() <= commit; next = appended.peek()) {
             appended.remove();
-            Copy copy = next.copy();
+            QueuedMessage copy = next.copy();
             copy.committed = next.until();
             if (copy.committed == copy.sequences.size()) {
                 uncommitted.computeIfPresent(copy.gatewayId, (gatewayId, copies) -> {
@@ -322,7 +338,7 @@ final class Proposals {
             }
         }
         appended.clear();
-        for (Copy copy : queue) {
+        for (QueuedMessage copy : queue) {
             refuse(state, copy, copy.taken, copy.payloads.size(), leader, true);
         }
         queue.clear();
@@ -365,13 +381,13 @@ final class Proposals {
         return run.first().index() + position - run.from();
     }
 
-    private void enqueue(Copy copy) {
+    private void enqueue(QueuedMessage copy) {
         queue.add(copy);
         count(copy, 1);
     }
 
     /** Adds a whole message to the size of the queue, or with a sign of -1 subtracts it. */
-    private void count(Copy copy, int sign) {
+    private void count(QueuedMessage copy, int sign) {
         queued += sign * copy.payloads.size();
         for (Payload payload : copy.payloads) {
             queueBytes += sign * (ENTRY_BYTES + payload.size());
@@ -379,7 +395,7 @@ final class Proposals {
     }
 
     private static void refuse(
-            LogState state, Copy copy, int from, int until, @Nullable String leader, boolean surely) {
+            LogState state, QueuedMessage copy, int from, int until, @Nullable String leader, boolean surely) {
         if (copy.node.isEmpty()) {
             return;
         }

@@ -1,5 +1,6 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Control;
 import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Outcome;
@@ -181,6 +182,13 @@ public final class ReplicatedLog {
             ClientRedirect.refuse(state, follower.hint(), from, message);
         }
         return state.takeEffects();
+    }
+
+    /** Records the deadlines of queued commands. */
+    public void deadlines(ClientRpc.Deadlines message, long now) {
+        if (leader != null) {
+            leader.deadlines(message, now);
+        }
     }
 
     /** Sends a refusal for the Machine, which has forgotten the session's Gateway. */
@@ -378,6 +386,19 @@ public final class ReplicatedLog {
             return List.of();
         }
         state.feedMachine();
+        return state.takeEffects();
+    }
+
+    /** Makes a leader limit its unapplied entries. From then on, {@link #folded} must follow {@link #applied}. */
+    public void measureFolds() {
+        state.measureFolds();
+    }
+
+    /** Records the time that the Machine has spent on folds and dry runs since its last report. */
+    public List<Effect> folded(long busyNanos, long now) {
+        if (leader != null) {
+            leader.folded(busyNanos, now);
+        }
         return state.takeEffects();
     }
 

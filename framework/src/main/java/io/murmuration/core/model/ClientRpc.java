@@ -63,7 +63,9 @@ public sealed interface ClientRpc extends Rpc {
         /** The group is shutting down on that node. */
         CLOSED,
         /** The leader, or a majority, does not know the command's type. Such replicas would stop at that entry. */
-        UNKNOWN_TYPE
+        UNKNOWN_TYPE,
+        /** The command would be answered after its deadline. Only a Gateway that has sent that gets this. */
+        TOO_LATE
     }
 
     /**
@@ -85,7 +87,31 @@ public sealed interface ClientRpc extends Rpc {
         public Refused {
             sequences = List.copyOf(sequences);
         }
+
+        /** Asks for the {@link Deadlines} of queued commands. It names no message, so an older Gateway ignores it. */
+        public static Refused askingForDeadlines(UUID gatewayId, List<Long> sequences) {
+            return new Refused(gatewayId, 0, sequences, Refusal.OVERLOADED, null, false);
+        }
+
+        /** {@return whether this comes from {@link #askingForDeadlines}, and refuses nothing} */
+        public boolean asksForDeadlines() {
+            return batch == 0 && refusal == Refusal.OVERLOADED && !surely;
+        }
     }
+
+    /**
+     * Lets the leader refuse queued commands that it cannot answer in time. Sent to a Log that has asked for it.
+     *
+     * @param missedTimeoutMillis the timeout that the Gateway's own queue cannot meet, or 0
+     */
+    record Deadlines(UUID gatewayId, long missedTimeoutMillis, List<TimeLeft> commands) implements ClientRpc {
+        public Deadlines {
+            commands = List.copyOf(commands);
+        }
+    }
+
+    /** One command of {@link Deadlines}. Both times are 0 if its caller no longer waits. */
+    record TimeLeft(long sequence, long leftMillis, long timeoutMillis) {}
 
     /** The session is open. From the leader's Machine to the Gateway. */
     record Opened(UUID gatewayId, long session) implements ClientRpc {}

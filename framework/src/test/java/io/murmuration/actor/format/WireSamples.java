@@ -318,6 +318,9 @@ public final class WireSamples {
         bodies.put("ReadReady", new ClientRpc.ReadReady(GATEWAY_ID, 5, 17));
         bodies.put("ReadRefused with a hint", new ClientRpc.ReadRefused(GATEWAY_ID, 5, Refusal.NOT_LEADER, "n2"));
         bodies.put("ReadRefused without a hint", new ClientRpc.ReadRefused(GATEWAY_ID, 5, Refusal.OVERLOADED, null));
+        bodies.put(
+                "Deadlines",
+                new ClientRpc.Deadlines(GATEWAY_ID, 5_000, List.of(new ClientRpc.TimeLeft(7, 4_200, 5_000))));
         bodies.put("Query", new ClientRpc.Query(GATEWAY_ID, 7, RESET, 10_000));
         bodies.put(
                 "QueryRefused",

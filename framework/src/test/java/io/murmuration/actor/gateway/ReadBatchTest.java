@@ -19,6 +19,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,12 @@ final class ReadBatchTest {
 
     private final List<Object> events = new ArrayList<>();
     private long used;
+    private final ReadQueue queue = new ReadQueue(
+            "g",
+            Duration.ofMillis(500),
+            new MachineActivity(() -> 0),
+            () -> 0,
+            rest -> rest.accept(stateAt("plain", 2)));
 
     private static <T> T fake(Class<T> type, InvocationHandler handler) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
@@ -74,12 +81,11 @@ final class ReadBatchTest {
         GatewayMessage done = new GatewayMessage.Flush();
         ReadBatch batch = new ReadBatch(
                 new ArrayDeque<>(List.of(read(1, 1 << 20), read(2, 10))),
-                new MachineActivity(() -> 0),
+                queue,
                 new CompletionDispatcher(callers::add),
                 port(),
                 done,
-                new AnswerWindow(pool),
-                rest -> rest.accept(stateAt("plain", 2)));
+                new AnswerWindow(pool));
 
         batch.accept(stateAt("plain", 1));
 
@@ -94,12 +100,11 @@ final class ReadBatchTest {
         GatewayMessage done = new GatewayMessage.Flush();
         ReadBatch batch = new ReadBatch(
                 new ArrayDeque<>(List.of(read(1, 10), read(2, 1 << 20), read(3, 10))),
-                new MachineActivity(() -> 0),
+                queue,
                 new CompletionDispatcher(task -> events.add("callers")),
                 port(),
                 done,
-                new AnswerWindow(NodeMemory.unlimited().pool(MemoryUse.ANSWERS)),
-                events::add);
+                new AnswerWindow(NodeMemory.unlimited().pool(MemoryUse.ANSWERS)));
 
         batch.accept(stateAt(stateOnDisk(), 1));
 

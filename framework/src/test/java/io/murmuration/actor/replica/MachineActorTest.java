@@ -168,8 +168,8 @@ class MachineActorTest {
         farGateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(FAR_GATEWAY_ID, 2)));
         gateway.expectMessage(new Wire(GROUP, SELF, outcome(GATEWAY_ID, 1, 3, 0)));
         farGateway.expectMessage(new Wire(GROUP, SELF, outcome(FAR_GATEWAY_ID, 2, 4, 1)));
-        log.expectMessage(new LogMessage.Applied(2, null));
-        log.expectMessage(new LogMessage.Applied(4, null));
+        assertApplied(log.receiveMessage(), 2);
+        assertApplied(log.receiveMessage(), 4);
     }
 
     private static ClientRpc.Outcomes outcome(UUID gatewayId, long session, long index, int reply) {
@@ -202,7 +202,7 @@ class MachineActorTest {
             healthProbes.incrementAndGet();
         }
         assertThat(healthProbes).hasValue(3);
-        assertThat(log.receiveSeveralMessages(slices)).last().isEqualTo(new LogMessage.Applied(entries.size(), null));
+        assertApplied(log.receiveSeveralMessages(slices).get(slices - 1), entries.size());
     }
 
     @Test
@@ -237,7 +237,7 @@ class MachineActorTest {
 
         watcher.expectTerminated(machine);
         gateway.expectMessage(new Wire(GROUP, SELF, new ClientRpc.Opened(GATEWAY_ID, 1)));
-        log.expectMessage(new LogMessage.Applied(1, null));
+        assertApplied(log.receiveMessage(), 1);
     }
 
     @Test
@@ -262,7 +262,7 @@ class MachineActorTest {
             return null;
         });
 
-        log.expectMessage(new LogMessage.Applied(2, null));
+        assertApplied(log.receiveMessage(), 2);
     }
 
     @Test
@@ -301,7 +301,7 @@ class MachineActorTest {
         Peer third = new Peer("n2", new UUID(9, 9));
         introduceWith(2, Members.voting(List.of(SELF, second, third)));
         commit(1, new Payload.NoOp(), new Payload.NoOp());
-        log.expectMessage(new LogMessage.Applied(2, null));
+        assertApplied(log.receiveMessage(), 2);
 
         LoggingTestKit.error("has diverged from the majority").expect(KIT.system(), () -> {
             machine.tell(new Wire(new UUID(6, 6), third, new MachineRpc.OutcomeHash(2, 1, 77)));
@@ -317,7 +317,7 @@ class MachineActorTest {
     void takesOneSnapshotAtATimeAndRestoresOnRequest() {
         introduceWith(4_096, Members.voting(List.of(SELF)));
         commit(1, Till.open(GATEWAY_ID, "n1"), Till.proposed(1, 1, 1, new Till.Pay("a")));
-        log.expectMessage(new LogMessage.Applied(2, null));
+        assertApplied(log.receiveMessage(), 2);
 
         machine.tell(new SnapshotsMessage.TakeNow());
         Image<?> image = taken();
@@ -326,7 +326,7 @@ class MachineActorTest {
         snapshots.expectNoMessage(Duration.ofMillis(50));
         machine.tell(new SnapshotsMessage.TakeEnded(2, true));
         assertThat(taken().last().index()).isEqualTo(3);
-        log.expectMessage(new LogMessage.Applied(3, null));
+        assertApplied(log.receiveMessage(), 3);
 
         machine.tell(new MachineMessage.Restore(new Image<>(
                 Till.entry(9, new Payload.NoOp()).id(),
@@ -350,5 +350,13 @@ class MachineActorTest {
                 "till", SELF, Till.machine(), new TestCodec(), MachineSettings.DEFAULT.withHashEvery(hashEvery));
         machine = KIT.spawn(MachineActor.create(context(), new Machine<>(blueprint, members), null, ""));
         introduce();
+    }
+
+    private static void assertApplied(LogMessage message, long index) {
+        assertThat(message)
+                .isInstanceOfSatisfying(
+                        LogMessage.Applied.class,
+                        applied -> assertThat(applied)
+                                .isEqualTo(new LogMessage.Applied(index, null, applied.busyNanos())));
     }
 }

@@ -37,7 +37,7 @@ final class LongPollTest {
 
     private void answerFrom(String node) {
         ClientRpc.Reply reply = new ClientRpc.Reply.Replied(new WaitReply.Unchanged().wrapped());
-        tracker.answered(node, new ClientRpc.Answer(ID, number, 1, reply), new ArrayList<>());
+        tracker.answered(node, new ClientRpc.Answer(ID, number, 1, reply), 0, new ArrayList<>());
     }
 
     @Test
@@ -69,7 +69,8 @@ final class LongPollTest {
                 tracker.refused(
                         send.node(),
                         new ClientRpc.QueryRefused(ID, send.rpc().id(), ClientRpc.Refusal.CLOSED, "no leader"),
-                        now);
+                        now,
+                        new ArrayList<>());
             }
         }
         return count;

@@ -1,0 +1,94 @@
+package io.murmuration.core.client;
+
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.time.FlightTime;
+import io.murmuration.core.model.time.LoadShedder;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Finds the commands that would be answered too late because they wait behind a full send window. The leader judges
+ * those that have reached it. It lasts for one leader, so commands that have waited for a failover are sent. Not
+ * thread-safe.
+ */
+final class CommandAdmission {
+    private final LoadShedder shedder;
+    private final FlightTime flight = new FlightTime();
+
+    /** The commands up to this sequence number have been held back. */
+    private long heldTo;
+
+    private boolean holdsBack;
+
+    CommandAdmission(long electionTimeoutNanos) {
+        this.shedder = new LoadShedder(electionTimeoutNanos);
+    }
+
+    /** Judges a new command, which would follow this many pending ones. */
+    boolean refuses(Request request, int pending, long now) {
+        long waitMax = request.deadline() - now - shedder.needed(0, request.timeout());
+        return holdsBack && !request.essential() && shedder.refuses(pending, waitMax, request.timeout(), now);
+    }
+
+    /** Judges a command that is about to be sent. */
+    boolean isLate(PendingCommand command, long now) {
+        Request request = command.request;
+        boolean late = command.sequence <= heldTo
+                && mayRefuse(command, 0)
+                && flight.nanos() > 0
+                && shedder.interval(now) > 0
+                && request.deadline() - now < shedder.needed(flight.nanos(), request.timeout());
+        if (late) {
+            shedder.missed(request.timeout(), now);
+        }
+        return late;
+    }
+
+    /** Only its outcome can help the caller of a command that may be in a log. */
+    private static boolean mayRefuse(PendingCommand command, int queuedCopies) {
+        return !command.request.essential() && command.copies.atMost(queuedCopies);
+    }
+
+    /** Answers the leader's question about the commands in its queue. */
+    ClientRpc.Deadlines deadlines(ClientRpc.Refused question, CommandBacklog backlog, long now) {
+        List<ClientRpc.TimeLeft> times = new ArrayList<>();
+        for (long sequence : question.sequences()) {
+            PendingCommand command = backlog.bySequence(sequence);
+            if (command == null) {
+                times.add(new ClientRpc.TimeLeft(sequence, 0, 0));
+            } else if (mayRefuse(command, 1)) {
+                Request request = command.request;
+                times.add(
+                        new ClientRpc.TimeLeft(sequence, millis(request.deadline() - now), millis(request.timeout())));
+            }
+        }
+        return new ClientRpc.Deadlines(question.gatewayId(), millis(shedder.missedTimeout(now)), times);
+    }
+
+    private static long millis(long nanos) {
+        return Math.max(0, nanos / 1_000_000);
+    }
+
+    void sent(long batch, long now) {
+        flight.began(batch, now);
+    }
+
+    /** All that fits has been sent. {@code any} says whether commands remain, of which this is the last. */
+    void heldBack(boolean any, long lastSequence) {
+        holdsBack = any;
+        heldTo = any ? lastSequence : heldTo;
+    }
+
+    /** The leader has applied a command. */
+    void answered(PendingCommand command, long now) {
+        shedder.served(1, now - command.request.askedAt(), now);
+        if (command.batch != null) {
+            var unused = flight.ended(command.batch.number, now);
+        }
+    }
+
+    /** Whether commands wait for a leader that is answering earlier ones. */
+    boolean isBusy(long now) {
+        return holdsBack && shedder.interval(now) > 0;
+    }
+}

@@ -1,0 +1,122 @@
+package io.murmuration.core.log;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.time.Deadline;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** One message of a Gateway. Its payloads follow each other in the queue of {@link Proposals}. */
+final class QueuedMessage {
+    final String node;
+    final UUID gatewayId;
+    final long batch;
+    final long millis;
+    final long queuedAt;
+    final List<Long> sequences;
+    final List<Payload> payloads;
+    int taken;
+    /** Whether a dry run has included it, so that it must stay in the queue. */
+    boolean peeked;
+    /** How many of its payloads are known to be committed. */
+    int committed;
+    /** No sequence number in this or an earlier uncommitted message of its Gateway is higher. */
+    long highestSequence;
+    /** For each payload, the number of the message that it stands for; null until a retry replaces one. */
+    private long @Nullable [] batches;
+
+    /** When its Gateway was last asked for the deadlines. */
+    long askedAt = Deadline.NEVER;
+
+    /** The known deadlines, by sequence number. */
+    private Map<Long, DeadlineCheck.Due> deadlines = Map.of();
+
+    QueuedMessage(String node, UUID gatewayId, long batch, Moment at, List<Long> sequences, List<Payload> payloads) {
+        this.node = node;
+        this.gatewayId = gatewayId;
+        this.batch = batch;
+        this.millis = at.millis();
+        this.queuedAt = at.nanos();
+        this.sequences = sequences;
+        this.payloads = payloads;
+    }
+
+    long batchAt(int position) {
+        return batches == null ? batch : batches[position];
+    }
+
+    /** Assigns the payload to the later of two messages, and returns the number of the earlier one. */
+    long merge(int position, long retry) {
+        if (batches == null) {
+            batches = new long[payloads.size()];
+            Arrays.fill(batches, batch);
+        }
+        long before = batches[position];
+        batches[position] = Math.max(before, retry);
+        return Math.min(before, retry);
+    }
+
+    /** An {@link Open} has no sequence numbers. */
+    List<Long> sequences(int from, int until) {
+        return sequences.isEmpty() ? sequences : sequences.subList(from, until);
+    }
+
+    /** Counts from the question, so that a slow link or a full mailbox leaves a command less time, not more. */
+    void setDeadlines(Map<Long, ClientRpc.TimeLeft> told) {
+        for (Long sequence : askedAt == Deadline.NEVER ? List.<Long>of() : withoutDeadline()) {
+            ClientRpc.TimeLeft time = told.get(sequence);
+            if (time != null) {
+                deadlines = deadlines.isEmpty() ? new HashMap<>() : deadlines;
+                deadlines.put(
+                        sequence,
+                        new DeadlineCheck.Due(
+                                askedAt + MILLISECONDS.toNanos(time.leftMillis()),
+                                MILLISECONDS.toNanos(time.timeoutMillis())));
+            }
+        }
+    }
+
+    /** The queued commands whose deadline is not known. */
+    List<Long> withoutDeadline() {
+        return deadlines.size() == sequences.size()
+                ? List.of()
+                : sequences(taken, payloads.size()).stream()
+                        .filter(sequence -> !deadlines.containsKey(sequence))
+                        .toList();
+    }
+
+    /** Removes the late commands from a position on, and passes the position of each to {@code removed} first. */
+    void removeLate(int from, Predicate<DeadlineCheck.@Nullable Due> isLate, IntConsumer removed) {
+        int kept = from;
+        for (int at = from; at < payloads.size(); at++) {
+            if (isLate.test(deadlines.isEmpty() ? null : deadlines.get(sequences.get(at)))) {
+                removed.accept(at);
+                deadlines.remove(sequences.get(at));
+            } else {
+                move(at, kept++);
+            }
+        }
+        if (kept < payloads.size()) {
+            sequences.subList(kept, sequences.size()).clear();
+            payloads.subList(kept, payloads.size()).clear();
+        }
+    }
+
+    private void move(int from, int to) {
+        if (from != to) {
+            sequences.set(to, sequences.get(from));
+            payloads.set(to, payloads.get(from));
+            if (batches != null) {
+                batches[to] = batches[from];
+            }
+        }
+    }
+}

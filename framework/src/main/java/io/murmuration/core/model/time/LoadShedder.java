@@ -1,0 +1,112 @@
+package io.murmuration.core.model.time;
+
+/**
+ * Decides whether a queue refuses a new request, from the rate at which it has served earlier ones. A request may wait
+ * for nearly its whole timeout, so that a burst is served. Once one has not fitted, the load is more than a burst, and
+ * a long queue would serve no more than a short one. Requests then wait for a part of their timeout only.
+ *
+ * <p>It refuses nothing unless the queue is moving, and requests have really waited long. So neither an outage nor the
+ * slow start of a JVM counts as overload. Not thread-safe.
+ */
+public final class LoadShedder {
+    /** Under overload, a request may wait for its timeout divided by this. */
+    private static final int OVERLOAD_PARTS = 4;
+
+    /** After this many timeouts the queue may grow again, in case that only its own refusals keep it overloaded. */
+    private static final int OVERLOAD_TIMEOUTS_MAX = 12;
+
+    /** The election timeout, T. */
+    private final long unit;
+
+    private long periodFrom;
+    private long periodLength;
+    private long served;
+    private long waited;
+
+    // Of the last two periods. The lower value counts, because one pause can spoil only one period.
+    private long interval;
+    private long intervalBefore;
+    private long waitedBefore;
+
+    /** The timeout that the queue could not meet. Callers with much longer ones may still be sending a burst. */
+    private long missed;
+
+    private long missedAt;
+    private long overloadedUntil;
+    private boolean admittedLast;
+
+    public LoadShedder(long electionTimeoutNanos) {
+        this.unit = electionTimeoutNanos;
+    }
+
+    /** The time that a request must have left to begin a step that has lately taken this long. */
+    public long needed(long expected, long timeout) {
+        return expected + Math.max(expected / 4, Math.min(timeout / 10, 2 * unit));
+    }
+
+    /** Requests have left the queue, after this time in it. */
+    public void served(int count, long waitedNanos, long now) {
+        if (served > 0 && now - periodFrom >= unit / 5) {
+            periodLength = now - periodFrom;
+            intervalBefore = interval;
+            interval = periodLength / served;
+            waitedBefore = waited;
+            served = 0;
+        }
+        periodFrom = served == 0 ? now : periodFrom;
+        served += count;
+        waited = waitedNanos;
+    }
+
+    /** The time between two served requests, or 0 if the queue has not been moving. */
+    public long interval(long now) {
+        return now - periodFrom > Math.max(unit, 2 * periodLength) ? 0 : Math.min(interval, intervalBefore);
+    }
+
+    /**
+     * Judges a new request.
+     *
+     * @param ahead how many requests are served before it
+     * @param waitMax how long it can wait for those
+     */
+    public boolean refuses(long ahead, long waitMax, long timeout, long now) {
+        return refuses(ahead, waitMax, timeout, Long.MAX_VALUE, now);
+    }
+
+    /** The same, for a request that may wait no longer than {@code overloadWaitMax} under overload. */
+    public boolean refuses(long ahead, long waitMax, long timeout, long overloadWaitMax, long now) {
+        long wait = ahead * interval(now);
+        if (wait <= 0) {
+            return false;
+        }
+        if (timeout / 2 >= missedTimeout(now)) {
+            boolean late = wait > waitMax && Math.min(waited, waitedBefore) > waitMax / 2;
+            if (late) {
+                missed(timeout, now);
+            }
+            return late;
+        }
+        boolean refused = wait > Math.min(Math.min(waitMax, overloadWaitMax), timeout / OVERLOAD_PARTS);
+        if (timeout >= missed / 2) {
+            // Refusals alone do not prolong it: callers with longer timeouts may keep the queue long for ever.
+            long until = now + Math.max(2 * unit, 4 * periodLength);
+            overloadedUntil = refused && admittedLast && until - overloadedUntil > 0 ? until : overloadedUntil;
+            admittedLast = !refused;
+        }
+        return refused;
+    }
+
+    /** A request with this timeout has waited too long, in this queue or in one that feeds it. */
+    public void missed(long timeout, long now) {
+        if (timeout / 2 >= missedTimeout(now)) {
+            missed = timeout;
+            missedAt = now;
+            overloadedUntil = now + timeout;
+        }
+    }
+
+    /** The timeout that this queue cannot meet, or 0 if it is not overloaded. */
+    public long missedTimeout(long now) {
+        return now - overloadedUntil < 0 && (now - missedAt) / OVERLOAD_TIMEOUTS_MAX < missed ? missed : 0;
+    }
+}
