@@ -135,6 +135,11 @@ public interface Environment {
         return Integer.MAX_VALUE;
     }
 
+    /** Whether the checkers see each fold. A replica then also runs the folds that production skips. */
+    default boolean checksFolds() {
+        return true;
+    }
+
     default LeaderFolds leaderFolds() {
         throw new UnsupportedOperationException("This environment has no machine of entities.");
     }

@@ -80,7 +80,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         Environment environment = node.environment();
         Recovered journal = point.recovered();
         EvictionShares memory = node.host().memory();
-        this.results = group.hasEntities() ? new ResultChecker(node) : null;
+        this.results = group.hasEntities() && environment.checksFolds() ? new ResultChecker(node) : null;
         this.machine = machine(environment.machine(node), replica, point, newest, tables);
         this.machineDriver = new MachineDriver(
                 replica,
@@ -200,6 +200,9 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
 
     /** Most replicas with random folds have no observer, as in production, once the checkers need none. */
     private <S> StateMachine<S> observed(StateMachine<S> application) {
+        if (!node.environment().checksFolds()) {
+            return application;
+        }
         if (node.group().hasRandomFolds()
                 && (!node.environment().upgrades()
                         || node.environment().leaderFolds().isAnyCommitted())
