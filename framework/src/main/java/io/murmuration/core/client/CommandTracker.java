@@ -342,8 +342,8 @@ final class CommandTracker {
         }
         List<PendingCommand> all = backlog.removeAll();
         inFlight.releaseAll();
-        admission = new CommandAdmission(settings.tNanos());
         gatewayId = newGatewayId();
+        admission = new CommandAdmission(settings.tNanos());
         session = 0;
         ended = false;
         opening = null;

@@ -321,6 +321,8 @@ public final class WireSamples {
         bodies.put(
                 "Deadlines",
                 new ClientRpc.Deadlines(GATEWAY_ID, 5_000, List.of(new ClientRpc.TimeLeft(7, 4_200, 5_000))));
+        bodies.put(
+                "Refused as too late", new ClientRpc.Refused(GATEWAY_ID, 3, List.of(7L), Refusal.TOO_LATE, null, true));
         bodies.put("Query", new ClientRpc.Query(GATEWAY_ID, 7, RESET, 10_000));
         bodies.put(
                 "QueryRefused",

@@ -181,7 +181,9 @@ final class FakeGroup {
                         node,
                         propose,
                         noRoom,
-                        propose.batch() % 3 == 0 ? Refusal.UNKNOWN_TYPE : Refusal.OVERLOADED,
+                        propose.batch() % 3 == 0
+                                ? Refusal.UNKNOWN_TYPE
+                                : propose.batch() % 4 == 0 ? Refusal.TOO_LATE : Refusal.OVERLOADED,
                         hint(),
                         true);
             }

@@ -85,6 +85,7 @@ final class Mutants {
         all.addAll(EntityMutants.writing());
         all.addAll(IndexMutants.all());
         all.addAll(SchemaMutants.all());
+        all.addAll(OverloadMutants.all());
         all.addAll(RolloutMutants.all());
         all.addAll(SchemaMutants.ofServices());
         all.addAll(FeedMutants.all());

@@ -15,10 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Offers a simulated group more than its capacity. */
+@Tag("extended")
+@Tag("cpu")
 final class OverloadTest {
     /** What a request costs at the bottleneck. */
     private static final long COST = Long.getLong("overload.micros", 5_000) * 1_000;
@@ -70,20 +74,40 @@ final class OverloadTest {
         return callers;
     }
 
+    @Test
+    void aPeakOfPlainCommandsIsServed() {
+        peakIsServedNearTheCapacityAndLeavesNoBacklog(
+                2, Kind.PLAIN, Bottleneck.FOLDS, Via.LEADER, Habit.EQUAL_TIMEOUTS);
+    }
+
+    @Test
+    void aPeakOfEntityCommandsIsServed() {
+        peakIsServedNearTheCapacityAndLeavesNoBacklog(
+                2, Kind.ENTITIES, Bottleneck.FOLDS, Via.CLIENT, Habit.EQUAL_TIMEOUTS);
+    }
+
+    @Test
+    void aPeakOnSlowDisksIsServed() {
+        peakIsServedNearTheCapacityAndLeavesNoBacklog(
+                2, Kind.PLAIN, Bottleneck.DISKS, Via.MEMBERS, Habit.EQUAL_TIMEOUTS);
+    }
+
+    @Test
+    void aPeakOfQueriesAndCommandsIsServed() {
+        peakIsServedNearTheCapacityAndLeavesNoBacklog(
+                2, Kind.ENTITIES, Bottleneck.FOLDS_AND_QUERIES, Via.LEADER, Habit.EQUAL_TIMEOUTS);
+    }
+
     @ParameterizedTest
     @CsvSource({
-        "2, PLAIN, FOLDS, LEADER, EQUAL_TIMEOUTS",
         "5, PLAIN, FOLDS, EIGHT_CLIENTS, EQUAL_TIMEOUTS",
         "2, PLAIN, FOLDS, MEMBERS, MIXED_TIMEOUTS",
         "2, PLAIN_WITH_DRY_RUNS, FOLDS, FOLLOWER, EQUAL_TIMEOUTS",
-        "2, ENTITIES, FOLDS, CLIENT, EQUAL_TIMEOUTS",
         "5, ENTITIES, FOLDS, MEMBERS, EQUAL_TIMEOUTS",
         "2, ENTITIES, FOLDS, EIGHT_CLIENTS, RETRYING",
-        "2, PLAIN, DISKS, MEMBERS, EQUAL_TIMEOUTS",
         "5, ENTITIES, FOLLOWERS, LEADER, EQUAL_TIMEOUTS",
         "2, PLAIN, QUERIES, FOLLOWER, EQUAL_TIMEOUTS",
-        "5, ENTITIES, QUERIES, EIGHT_CLIENTS, EQUAL_TIMEOUTS",
-        "2, ENTITIES, FOLDS_AND_QUERIES, LEADER, EQUAL_TIMEOUTS"
+        "5, ENTITIES, QUERIES, EIGHT_CLIENTS, EQUAL_TIMEOUTS"
     })
     void peakIsServedNearTheCapacityAndLeavesNoBacklog(
             int times, Kind kind, Bottleneck bottleneck, Via via, Habit habit) {
@@ -99,7 +123,8 @@ final class OverloadTest {
         List<Attempt> before = callers.offer(CAPACITY / 2, SECOND);
         List<Attempt> peak = callers.offer(times * CAPACITY, 4 * timeout);
         long end = cluster.now();
-        callers.offer(CAPACITY / 2, timeout);
+        // The peak lasts until its callers have used up their retries.
+        callers.offer(CAPACITY / 2, timeout + callers.retries * SECOND / 2);
         List<Attempt> after = callers.offer(CAPACITY / 2, SECOND);
         callers.finish();
 
@@ -116,7 +141,8 @@ final class OverloadTest {
                 / (double) peak.size();
         System.out.printf(
                 Locale.ROOT,
-                "%dx %s %s %s %s: %.2f of the capacity, %.1f%% timed out %s; then %s in %d ms (%d before); %d elections%n",
+                "%dx %s %s %s %s: %.2f of the capacity, %.1f%% timed out %s;"
+                        + " then %s in %d ms (%d before); %d elections%n",
                 times,
                 kind,
                 bottleneck,
@@ -220,8 +246,8 @@ final class OverloadTest {
                 .isLessThan(gapMax);
         if (kind == Kind.ENTITIES) {
             assertThat(longestGapMillis(cluster.application.sent, cluster.now()))
-                    .as("between sent commands")
-                    .isLessThan(gapMax);
+                    .as("between sent commands, each of which follows its timer through the queue")
+                    .isLessThan(gapMax + timeout / MILLI);
         }
 
         var transfer = leader.admin().transferLeadership(followers.get(1).name(), TIMEOUT);

@@ -1,0 +1,43 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in the admission of requests by time. */
+final class OverloadMutants {
+    private static final String SOURCE = "overload";
+    private static final String PEAKS = "io.murmuration.testkit.sim.load.OverloadTest#";
+    private static final String GATEWAY = "io.murmuration.core.client.CommandAdmissionTest#";
+
+    private OverloadMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("admission ignores time", SOURCE, "every command is applied after its timeout")
+                        .patch("core/log/DeadlineCheck.java", "if (due != null) {", "if (false) {")
+                        .caughtByUnitTest(PEAKS + "aPeakOfEntityCommandsIsServed"),
+                Mutant.of(
+                                "leader logs more than it can fold",
+                                SOURCE,
+                                "commands wait in the log, where none can be refused")
+                        .patch("actor/driver/LogDriver.java", "core.measureFolds();", "")
+                        .caughtByUnitTest(PEAKS + "aPeakOfPlainCommandsIsServed"),
+                Mutant.of("leader logs more than it can commit", SOURCE, "each batch takes longer than the last")
+                        .patch("core/log/CommitWindow.java", "Math.max(0, limit - uncommitted)", "Integer.MAX_VALUE")
+                        .caughtByUnitTest(PEAKS + "aPeakOnSlowDisksIsServed"),
+                Mutant.of("queue stays long under overload", SOURCE, "the latency is still high long after a peak")
+                        .patch("core/model/time/LoadShedder.java", "OVERLOAD_PARTS = 4", "OVERLOAD_PARTS = 1")
+                        .caughtByUnitTest(PEAKS + "aPeakOfPlainCommandsIsServed"),
+                Mutant.of("reads never end their turn", SOURCE, "commands and reads wait in the mailbox")
+                        .patch("actor/gateway/ReadQueue.java", "spent >= electionTimeout.toNanos() / 10", "false")
+                        .caughtByUnitTest(PEAKS + "aPeakOfQueriesAndCommandsIsServed"),
+                Mutant.of("command is refused during its dry run", SOURCE, "another command is logged with its result")
+                        .patch("core/log/DryRunGate.java", "waiting ? requested : 0", "0")
+                        .caughtByUnitTest(PEAKS + "aPeakOfEntityCommandsIsServed"),
+                Mutant.of("late copy counts as the only one", SOURCE, "a command in the log is reported as not applied")
+                        .patch("core/client/CommandTracker.java", "late && !command.copies.mayTakeEffect()", "late")
+                        .caughtByUnitTest(GATEWAY + "aResentCommandThatTheLeaderFindsLateKeepsItsUnknownOutcome"),
+                Mutant.of("gateway sends late commands", SOURCE, "the end of a burst gets unknown outcomes")
+                        .patch("core/client/CommandTracker.java", "admission.isLate(command, now)", "false")
+                        .caughtByUnitTest(GATEWAY + "theEndOfTooLargeABurstIsNotSent"));
+    }
+}
