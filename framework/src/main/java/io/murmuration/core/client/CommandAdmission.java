@@ -30,14 +30,15 @@ final class CommandAdmission {
         return holdsBack && !request.essential() && shedder.refuses(pending, waitMax, request.timeout(), now);
     }
 
-    /** Judges a command that is about to be sent. */
-    boolean isLate(PendingCommand command, long now) {
+    /** Judges a command that is about to be sent behind this many others. */
+    boolean isLate(PendingCommand command, int ahead, long now) {
+        long expected = Math.max(flight.nanos(), ahead * shedder.interval(now));
         Request request = command.request;
         boolean late = command.sequence <= heldTo
                 && mayRefuse(command, 0)
                 && flight.nanos() > 0
                 && shedder.interval(now) > 0
-                && request.deadline() - now < shedder.needed(flight.nanos(), request.timeout());
+                && request.deadline() - now < shedder.needed(expected, request.timeout());
         if (late) {
             shedder.missed(request.timeout(), now);
         }

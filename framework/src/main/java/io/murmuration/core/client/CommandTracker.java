@@ -125,10 +125,13 @@ final class CommandTracker {
     /** Returns whether there were any. */
     private boolean refuseLate(List<PendingCommand> commands, long now, List<Effect> out) {
         int before = backlog.size();
+        int ahead = inFlight.size();
         for (PendingCommand command : commands) {
-            if (admission.isLate(command, now)) {
+            if (admission.isLate(command, ahead, now)) {
                 remove(command);
                 out.add(tooLate(command.request));
+            } else {
+                ahead++;
             }
         }
         return backlog.size() < before;

@@ -50,6 +50,11 @@ final class SendWindow {
         this.timeoutMin = 3 * tNanos / 2;
     }
 
+    /** The number of commands in flight. */
+    int size() {
+        return count;
+    }
+
     boolean isEmpty() {
         return retries.isEmpty();
     }

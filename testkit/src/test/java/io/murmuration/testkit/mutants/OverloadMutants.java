@@ -37,7 +37,7 @@ final class OverloadMutants {
                         .patch("core/client/CommandTracker.java", "late && !command.copies.mayTakeEffect()", "late")
                         .caughtByUnitTest(GATEWAY + "aResentCommandThatTheLeaderFindsLateKeepsItsUnknownOutcome"),
                 Mutant.of("gateway sends late commands", SOURCE, "the end of a burst gets unknown outcomes")
-                        .patch("core/client/CommandTracker.java", "admission.isLate(command, now)", "false")
+                        .patch("core/client/CommandTracker.java", "admission.isLate(command, ahead, now)", "false")
                         .caughtByUnitTest(GATEWAY + "theEndOfTooLargeABurstIsNotSent"));
     }
 }
