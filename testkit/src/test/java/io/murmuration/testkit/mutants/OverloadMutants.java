@@ -29,7 +29,7 @@ final class OverloadMutants {
                         .caughtByUnitTest(PEAKS + "aPeakOfPlainCommandsIsServed"),
                 Mutant.of("reads never end their turn", SOURCE, "commands and reads wait in the mailbox")
                         .patch("actor/gateway/ReadQueue.java", "spent >= electionTimeout.toNanos() / 10", "false")
-                        .caughtByUnitTest(PEAKS + "aPeakOfQueriesAndCommandsIsServed"),
+                        .caughtByUnitTest(PEAKS + "aPeakOfQueriesIsServed"),
                 Mutant.of("command is refused during its dry run", SOURCE, "another command is logged with its result")
                         .patch("core/log/DryRunGate.java", "waiting ? requested : 0", "0")
                         .caughtByUnitTest(PEAKS + "aPeakOfEntityCommandsIsServed"),

@@ -93,9 +93,9 @@ final class OverloadTest {
     }
 
     @Test
-    void aPeakOfQueriesAndCommandsIsServed() {
+    void aPeakOfQueriesIsServed() {
         peakIsServedNearTheCapacityAndLeavesNoBacklog(
-                2, Kind.ENTITIES, Bottleneck.FOLDS_AND_QUERIES, Via.LEADER, Habit.EQUAL_TIMEOUTS);
+                2, Kind.PLAIN, Bottleneck.QUERIES, Via.FOLLOWER, Habit.EQUAL_TIMEOUTS);
     }
 
     @ParameterizedTest
@@ -106,7 +106,7 @@ final class OverloadTest {
         "5, ENTITIES, FOLDS, MEMBERS, EQUAL_TIMEOUTS",
         "2, ENTITIES, FOLDS, EIGHT_CLIENTS, RETRYING",
         "5, ENTITIES, FOLLOWERS, LEADER, EQUAL_TIMEOUTS",
-        "2, PLAIN, QUERIES, FOLLOWER, EQUAL_TIMEOUTS",
+        "2, ENTITIES, FOLDS_AND_QUERIES, LEADER, EQUAL_TIMEOUTS",
         "5, ENTITIES, QUERIES, EIGHT_CLIENTS, EQUAL_TIMEOUTS"
     })
     void peakIsServedNearTheCapacityAndLeavesNoBacklog(
