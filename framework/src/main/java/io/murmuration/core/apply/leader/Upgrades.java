@@ -102,8 +102,8 @@ final class Upgrades {
     }
 
     /**
-     * A command with an invalid key, or one that waits for an index, becomes a timer that the leader sets aside or
-     * parks.
+     * A command that has an invalid key, breaks a rule for rows or waits for an index, becomes a timer that the leader
+     * sets aside or parks.
      */
     private Attempt fold(PreparedEntry next, Encoded command, ReleaseGuard releases) {
         SchemaChange done = new SchemaChange(Step.UPGRADE, "");
@@ -120,7 +120,9 @@ final class Upgrades {
                 throw failure;
             } else if (refused.isElsewhere()) {
                 return new Attempt(done, null);
-            } else if (!Refusals.isOfInput(refused) && !(refused.getCause() instanceof IndexNotReady)) {
+            } else if (!Refusals.isOfInput(refused)
+                    && !(refused.getCause() instanceof IndexNotReady)
+                    && !(refused.getCause() instanceof IllegalStateException)) {
                 throw failure;
             }
         }
