@@ -44,7 +44,7 @@ public final class Evaluator<S> {
         this.groupId = blueprint.id();
         this.machine = blueprint.machine();
         this.codec = blueprint.codec();
-        this.replies = new ReplyEncoder(machine, codec, state.outcomes());
+        this.replies = new ReplyEncoder(machine, codec);
         this.observed = !machine.equals(machine.spi().unobserved());
     }
 
@@ -69,9 +69,11 @@ public final class Evaluator<S> {
         Meta meta = metaOf(next);
         Command<?> command = decode(encoded, meta);
         Applied<S, ?> result = fold(command, meta, rules);
+        // A logged result is the same on all replicas, so they compare no digests of its values.
+        OutcomeChain chain = state.logsResults() ? null : state.outcomes();
         List<ManagedTables.Prepared> actions;
         try {
-            actions = ManagedTables.prepare(result.actions(), codec, state.outcomes());
+            actions = ManagedTables.prepare(result.actions(), codec, chain);
         } catch (Throwable thrown) {
             throw failure(command, meta, thrown);
         }
@@ -82,7 +84,7 @@ public final class Evaluator<S> {
                 encoded,
                 after,
                 table == null ? List.of() : table.editsAt(meta.index()),
-                replies.outcome(command, result),
+                replies.outcome(command, result, chain),
                 actions,
                 new Change.Decoded(command, result, table),
                 null,

@@ -112,8 +112,10 @@ public final class ManagedTables {
         }
     }
 
-    /** Encodes a fold's actions. Changes nothing, and throws if a value cannot be encoded. */
-    static List<Prepared> prepare(List<Action> actions, Codec codec, OutcomeChain chain) {
+    /**
+     * Encodes a fold's actions, with digests for any chain. Changes nothing, and throws if a value cannot be encoded.
+     */
+    static List<Prepared> prepare(List<Action> actions, Codec codec, @Nullable OutcomeChain chain) {
         if (actions.isEmpty()) {
             return List.of();
         }
@@ -125,7 +127,9 @@ public final class ManagedTables {
             } else {
                 Encoded encoded = encode(action, value, codec);
                 all.add(new Prepared(
-                        action, encoded, chain.digest(encoded.manifest(), codec.canonical(value, encoded))));
+                        action,
+                        encoded,
+                        chain == null ? 0 : chain.digest(encoded.manifest(), codec.canonical(value, encoded))));
             }
         }
         return all;

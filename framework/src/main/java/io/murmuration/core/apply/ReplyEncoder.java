@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class ReplyEncoder {
     private final StateMachine<?> machine;
     private final Codec codec;
-    private final OutcomeChain chain;
 
     /** A command's outcome, with a digest that is equal on all replicas that have not diverged. */
     record CommandResult(
@@ -27,13 +26,13 @@ final class ReplyEncoder {
     /** Why a caller does not get the value that its fold has returned. */
     record Loss(String command, Throwable cause) {}
 
-    ReplyEncoder(StateMachine<?> machine, Codec codec, OutcomeChain chain) {
+    ReplyEncoder(StateMachine<?> machine, Codec codec) {
         this.machine = machine;
         this.codec = codec;
-        this.chain = chain;
     }
 
-    CommandResult outcome(Command<?> command, Applied<?, ?> result) {
+    /** Without a chain, it computes no digest. */
+    CommandResult outcome(Command<?> command, Applied<?, ?> result, @Nullable OutcomeChain chain) {
         String name = command.getClass().getName();
         if (result.reason() != null) {
             return declined(result.reason(), result.rejection(), command);
@@ -47,7 +46,7 @@ final class ReplyEncoder {
             return withoutDigest(none).losing(name, new NullPointerException(none.why()));
         }
         try {
-            return encoded(result.reply(), command);
+            return encoded(result.reply(), command, chain);
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
             return withoutDigest(ReplyLimits.unencodable(name, "")).losing(name, thrown);
         }
@@ -68,16 +67,16 @@ final class ReplyEncoder {
      * A reply that fails verification is hashed like one that passes. The verdict may depend on the order of a hash
      * collection, which differs between replicas that have not diverged.
      */
-    private CommandResult encoded(Object value, Command<?> request) {
+    private CommandResult encoded(Object value, Command<?> request, @Nullable OutcomeChain chain) {
         String command = request.getClass().getName();
         try {
-            return hashed(value, codec.encodeReply(value, request), command);
+            return hashed(value, codec.encodeReply(value, request), command, chain);
         } catch (Codec.CodecException e) {
             Encoded refused = e.refused();
             if (refused == null) {
                 throw e;
             }
-            CommandResult unverified = hashed(value, refused, command);
+            CommandResult unverified = hashed(value, refused, command, chain);
             return new CommandResult(
                     ReplyLimits.unencodable(command, e.path()),
                     unverified.kind(),
@@ -86,10 +85,10 @@ final class ReplyEncoder {
         }
     }
 
-    private CommandResult hashed(Object value, Encoded encoded, String command) {
+    private CommandResult hashed(Object value, Encoded encoded, String command, @Nullable OutcomeChain chain) {
         Reply reply = ReplyLimits.replied(encoded, command);
-        return reply instanceof Reply.Unencodable tooLarge
-                ? withoutDigest(tooLarge)
+        return chain == null || reply instanceof Reply.Unencodable
+                ? withoutDigest(reply)
                 : new CommandResult(
                         reply, Kind.REPLIED, chain.digest(encoded.manifest(), codec.canonical(value, encoded)), null);
     }

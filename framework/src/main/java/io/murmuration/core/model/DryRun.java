@@ -1,9 +1,9 @@
 package io.murmuration.core.model;
 
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,9 +65,9 @@ public record DryRun(long number, List<Entry> entries, boolean continues, boolea
             Map<Long, Payload> replaced,
             @Nullable Payload first,
             @Nullable List<String> successors) {
-        /** Copies the map in index order, so that a trace prints it alike in every JVM. */
+        /** Copies the map in its order, so that a trace prints it alike in every JVM. */
         public Result {
-            replaced = replaced.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(replaced));
+            replaced = replaced.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(replaced));
         }
     }
 }

@@ -48,12 +48,22 @@ public final class KeyTree<V> {
         }
 
         private Node(byte[] key, @Nullable V value, long index, @Nullable Node<V> left, @Nullable Node<V> right) {
+            this(key, value, index, left, right, 1 + Math.max(height(left), height(right)));
+        }
+
+        private Node(
+                byte[] key,
+                @Nullable V value,
+                long index,
+                @Nullable Node<V> left,
+                @Nullable Node<V> right,
+                int height) {
             this.key = key;
             this.value = value;
             this.index = index;
             this.left = left;
             this.right = right;
-            this.height = 1 + Math.max(height(left), height(right));
+            this.height = height;
         }
 
         /** {@return the key} */
@@ -127,20 +137,40 @@ public final class KeyTree<V> {
      * @param index the log index of the change
      */
     public KeyTree<V> with(byte[] key, @Nullable V value, long index) {
-        return new KeyTree<>(added(root, key, value, index));
+        return with(key, value, index, replaced -> {});
     }
 
-    private static <V> Node<V> added(@Nullable Node<V> node, byte[] key, @Nullable V value, long index) {
+    /**
+     * {@return a tree in which a key has this value}
+     *
+     * @param key the key
+     * @param value the value, or null
+     * @param index the log index of the change
+     * @param replaced receives any former node of the key, which saves a second search
+     * @since 0.5.0
+     */
+    public KeyTree<V> with(byte[] key, @Nullable V value, long index, Consumer<Node<V>> replaced) {
+        return new KeyTree<>(added(root, key, value, index, replaced));
+    }
+
+    private static <V> Node<V> added(
+            @Nullable Node<V> node, byte[] key, @Nullable V value, long index, Consumer<Node<V>> replaced) {
         if (node == null) {
             return new Node<>(key, value, index);
         }
         int order = Arrays.compareUnsigned(key, node.key);
         if (order == 0) {
-            return new Node<>(node.key, value, index, node.left, node.right);
+            replaced.accept(node);
+            return new Node<>(node.key, value, index, node.left, node.right, node.height);
         }
-        return order < 0
-                ? balanced(node, added(node.left, key, value, index), node.right)
-                : balanced(node, node.left, added(node.right, key, value, index));
+        Node<V> before = order < 0 ? node.left : node.right;
+        Node<V> after = added(before, key, value, index, replaced);
+        Node<V> left = order < 0 ? after : node.left;
+        Node<V> right = order < 0 ? node.right : after;
+        // Balancing reads the other child, which is rarely in the processor's cache.
+        return after.height == height(before)
+                ? new Node<>(node.key, node.value, node.index, left, right, node.height)
+                : balanced(node, left, right);
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,7 +27,10 @@ class KeyTreeTest {
             List<Integer> earlier = List.copyOf(model.values());
             if (step < 1_000 || random.nextInt(3) == 0) {
                 model.put(key, step);
-                tree = tree.with(key, step, step);
+                List<KeyTree.Node<Integer>> replaced = new ArrayList<>();
+                tree = tree.with(key, step, step, replaced::add);
+                assertThat(replaced)
+                        .isEqualTo(Stream.ofNullable(before.find(key)).toList());
                 assertThat(tree.find(key).index()).isEqualTo(step);
             } else {
                 model.remove(key);

@@ -108,11 +108,14 @@ public final class RowTable implements Cells, StoredRows {
     /**
      * A write that an equal table can {@linkplain #applyEdit apply} without reading the disk.
      *
-     * @param lengthBefore the length of the value that it has replaced
+     * @param lengthBefore the length of the value that it has replaced, or {@link #UNKNOWN}
      * @param value null if the row has stayed as it was
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Edit(byte[] key, int lengthBefore, byte @Nullable [] value) {
+        /** The table finds the length itself, and may read the disk for that. */
+        public static final int UNKNOWN = -1;
+
         /** The heap that it takes. */
         public long bytes() {
             return changeBytes(key, value == null ? Row.DELETED : value);
@@ -303,7 +306,7 @@ public final class RowTable implements Cells, StoredRows {
                 byte[] next = entity == null ? Row.DELETED : encode(text, entity);
                 used(next);
                 Edit edit = new Edit(key, value.length, Arrays.equals(value, next) ? null : next);
-                return changed(edit, change, at).trimmed().after(new Write(text, entity, edit, writeAt(at)));
+                return applyEdit(edit, at).after(new Write(text, entity, edit, writeAt(at)));
             }
         };
     }
@@ -439,7 +442,10 @@ public final class RowTable implements Cells, StoredRows {
     /** Returns the value of any row, or {@link Row#DELETED}. */
     public byte[] valueOf(byte[] key) {
         KeyTree.Node<byte[]> change = tree.find(key);
-        byte[] value = change != null ? Objects.requireNonNull(change.value()) : stored(key);
+        return usedIfLarge(change != null ? Objects.requireNonNull(change.value()) : stored(key));
+    }
+
+    private byte[] usedIfLarge(byte[] value) {
         if (value.length > DECODED_BYTES_MAX) {
             used(value);
         }
@@ -452,7 +458,7 @@ public final class RowTable implements Cells, StoredRows {
 
     /** Makes a write that is encoded already, such as one that a dry run has made to an equal table. */
     public RowTable applyEdit(Edit edit, long at) {
-        return changed(edit, tree.find(edit.key()), at).trimmed();
+        return changed(edit, at).trimmed();
     }
 
     /** Whether the last fold has left a large decoded entity here, which no budget counts. */
@@ -506,19 +512,22 @@ public final class RowTable implements Cells, StoredRows {
         }
     }
 
-    private RowTable changed(Edit edit, KeyTree.@Nullable Node<byte[]> replaced, long at) {
+    private RowTable changed(Edit edit, long at) {
         byte[] key = edit.key();
         byte[] after = edit.value();
         if (after == null) {
             return knowing(gaps, new RowTable(context, tree, size, rowBytes, footprint, at));
         }
+        Found found = new Found();
+        boolean removes = after.length == 0 && context.backing() == null;
+        KeyTree<byte[]> next = removes ? tree.without(key) : tree.with(key, after, at, found);
+        KeyTree.Node<byte[]> replaced = removes ? tree.find(key) : found.node;
         // After a fold that was not reused, an equal entity may have other bytes here than in the dry run.
-        int before = replaced == null ? edit.lengthBefore() : Objects.requireNonNull(replaced.value()).length;
+        int before = replaced == null ? storedLength(edit) : Objects.requireNonNull(replaced.value()).length;
         int added = Integer.signum(after.length) - Integer.signum(before);
         long rows = Row.isEntity(key) ? size + added : size;
         long bytes = rowBytes + Row.size(key, after) - Row.size(key, before);
         if (context.backing() == null) {
-            KeyTree<byte[]> next = after.length == 0 ? tree.without(key) : tree.with(key, after, at);
             return new RowTable(
                     context,
                     next,
@@ -529,8 +538,20 @@ public final class RowTable implements Cells, StoredRows {
         }
         return knowing(
                 after.length == 0 ? gaps : gaps.splitAt(key),
-                new RowTable(
-                        context, tree.with(key, after, at), rows, bytes, footprint.plus(key, replaced, after), at));
+                new RowTable(context, next, rows, bytes, footprint.plus(key, replaced, after), at));
+    }
+
+    private static final class Found implements Consumer<KeyTree.Node<byte[]>> {
+        KeyTree.@Nullable Node<byte[]> node;
+
+        @Override
+        public void accept(KeyTree.Node<byte[]> replaced) {
+            node = replaced;
+        }
+    }
+
+    private int storedLength(Edit edit) {
+        return edit.lengthBefore() == Edit.UNKNOWN ? usedIfLarge(stored(edit.key())).length : edit.lengthBefore();
     }
 
     private static long changeBytes(byte[] key, byte[] value) {

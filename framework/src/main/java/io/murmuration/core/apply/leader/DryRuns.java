@@ -13,7 +13,7 @@ import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.table.TableFailed;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -215,7 +215,7 @@ final class DryRuns {
         if (first != null) {
             return next.after(first);
         }
-        Map<Long, Payload> replaced = new HashMap<>();
+        Map<Long, Payload> replaced = new LinkedHashMap<>();
         TableMemory memory = TableMemory.of(committed.state());
         long usedMax = memory.usedBytes() + Machine.SLICE_ROW_BYTES;
         long heapMax = HeapData.of(speculative.state) + Machine.SLICE_HEAP_BYTES;

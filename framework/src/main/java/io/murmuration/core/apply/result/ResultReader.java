@@ -107,7 +107,7 @@ public final class ResultReader {
 
     /** An equal value can have another length on each member, so the log does not say what it replaces. */
     private void put(byte[] key, byte[] value) {
-        int before = evaluated != null ? evaluated.get(edits.size()).lengthBefore() : table.valueOf(key).length;
+        int before = evaluated != null ? evaluated.get(edits.size()).lengthBefore() : RowTable.Edit.UNKNOWN;
         table.awaitDecodeMemory(value.length);
         edits.add(new RowTable.Edit(key, before, value));
     }
