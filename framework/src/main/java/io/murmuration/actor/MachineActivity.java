@@ -54,15 +54,26 @@ public final class MachineActivity {
     }
 
     private final LongSupplier clock;
+    private final FoldTimer folds;
     private final long[] totalNanos = new long[Kind.values().length];
     private Kind kind = Kind.IDLE;
     private long since;
     private long applied;
     private long received;
 
+    /** For a Machine whose folds are not timed. */
     public MachineActivity(LongSupplier clock) {
+        this(clock, 0);
+    }
+
+    public MachineActivity(LongSupplier clock, long timeoutNanos) {
+        this.folds = new FoldTimer(clock, timeoutNanos);
         this.clock = clock;
         this.since = clock.getAsLong();
+    }
+
+    public FoldTimer folds() {
+        return folds;
     }
 
     /** Starts an activity, and returns the previous one. */
@@ -73,6 +84,7 @@ public final class MachineActivity {
             totalNanos[ended.ordinal()] += now - since;
             since = now;
             kind = next;
+            folds.step(next == Kind.FOLDING, now);
         }
         return ended;
     }
@@ -119,6 +131,7 @@ public final class MachineActivity {
                 TypedActorContext<MachineMessage> context,
                 MachineMessage message,
                 ReceiveTarget<MachineMessage> target) {
+            folds.beginTurn();
             long last = 0;
             if (message instanceof MachineMessage.Committed committed) {
                 List<Entry> entries = committed.entries();
@@ -137,6 +150,7 @@ public final class MachineActivity {
                     core.hasState() ? withState : Kind.WITHOUT_STATE,
                     core.applied().index(),
                     last);
+            folds.endTurn();
             return next;
         }
     }

@@ -7,6 +7,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  * The last three drop any message that arrives earlier, which the protocol tolerates like any lost message.
  *
  * @param gateway the group's Gateway on this node, which outlives the five above
+ * @param folds shows the Machine's progress without a message
+ * @param logProgress the same for Log
  */
 public record ReplicaRefs(
         ActorRef<ElectionMessage> election,
@@ -15,5 +17,20 @@ public record ReplicaRefs(
         ActorRef<StoreMessage> store,
         ActorRef<SnapshotsMessage> snapshots,
         ActorRef<GatewayMessage> gateway,
-        ActorRef<GroupMessage> group)
-        implements ElectionMessage, LogMessage, MachineMessage, StoreMessage, SnapshotsMessage {}
+        ActorRef<GroupMessage> group,
+        FoldTimer folds,
+        ActorProgress logProgress)
+        implements ElectionMessage, LogMessage, MachineMessage, StoreMessage, SnapshotsMessage {
+
+    /** For actors whose folds are not timed. */
+    public ReplicaRefs(
+            ActorRef<ElectionMessage> election,
+            ActorRef<LogMessage> log,
+            ActorRef<MachineMessage> machine,
+            ActorRef<StoreMessage> store,
+            ActorRef<SnapshotsMessage> snapshots,
+            ActorRef<GatewayMessage> gateway,
+            ActorRef<GroupMessage> group) {
+        this(election, log, machine, store, snapshots, gateway, group, new FoldTimer(() -> 0, 0), new ActorProgress());
+    }
+}

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param contacts whom the Election actor hears
  * @param termStarts the first retained entry of each of the log's newest terms, oldest first
  * @param incompatible why this node's release cannot use the stored data, or empty
+ * @param fold a sentence about the fold that keeps the Machine from replying, or empty
  */
 public record StatusReplies(
         String group,
@@ -52,7 +53,8 @@ public record StatusReplies(
         PeerNotices notices,
         StatusPart.Contacts contacts,
         List<EntryId> termStarts,
-        String incompatible) {
+        String incompatible,
+        String fold) {
 
     /** How long the replica's actors have to answer. */
     public static final Duration TIMEOUT = Duration.ofMillis(1_500);
@@ -90,6 +92,7 @@ public record StatusReplies(
                 PeerNotices.NONE,
                 StatusPart.Contacts.NONE,
                 List.of(),
+                "",
                 "");
     }
 
@@ -112,6 +115,7 @@ public record StatusReplies(
                 PeerNotices.NONE,
                 StatusPart.Contacts.NONE,
                 List.of(),
+                "",
                 "");
     }
 
@@ -131,7 +135,8 @@ public record StatusReplies(
                 part instanceof StatusPart.OfLog reply ? reply.notices() : notices,
                 part instanceof StatusPart.OfElection reply ? reply.contacts() : contacts,
                 part instanceof StatusPart.OfLog reply ? reply.termStarts() : termStarts,
-                incompatible);
+                incompatible,
+                fold);
     }
 
     /** Adds the Gateway's part. */
@@ -151,7 +156,28 @@ public record StatusReplies(
                 notices,
                 contacts,
                 termStarts,
-                incompatible);
+                incompatible,
+                fold);
+    }
+
+    public StatusReplies withFold(String sentence) {
+        return new StatusReplies(
+                group,
+                groupId,
+                node,
+                timeoutNanos,
+                down,
+                trouble,
+                gateway,
+                election,
+                log,
+                machine,
+                snapshots,
+                notices,
+                contacts,
+                termStarts,
+                incompatible,
+                sentence);
     }
 
     /** Whether all four actors have replied. */
@@ -311,7 +337,8 @@ public record StatusReplies(
                 : "No response from this node's " + String.join(", ", silent) + " within " + TIMEOUT.toMillis()
                         + (contacts.starvation() == null
                                 ? " ms: the disk or a fold is stuck, or the CPU is overloaded. Take a thread dump."
-                                : " ms: the node is starved of CPU.");
+                                : " ms: the node is starved of CPU.")
+                        + (fold.isEmpty() ? "" : " " + fold);
     }
 
     private static List<String> voters(Members members) {

@@ -74,8 +74,6 @@ final class LargestResultIT {
                             jvms.folder(name).toString(),
                             "-Dpekko.cluster.seed-nodes=[]",
                             "-Dmurmuration.bootstrap.management=off",
-                            // On a slow core, encoding this fold's values takes longer than four default timeouts.
-                            "-Dmurmuration.election-timeout=2s",
                             // The entry stays in the journal after its snapshot, for the late node and the restart.
                             "-Dmurmuration.tail-bytes-max=96MiB",
                             "-Dmurmuration.entities.storage=disk")

@@ -1,6 +1,8 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.actor.ActorProgress;
 import io.murmuration.actor.ElectionMessage;
+import io.murmuration.actor.FoldTimer;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
@@ -54,6 +56,10 @@ public final class ElectionDriver implements Effect.Port {
     private final Map<String, Long> heardAt = new HashMap<>();
 
     private List<String> watched = List.of();
+    private @Nullable ActorProgress logProgress;
+    private @Nullable FoldTimer folds;
+    private long logSteps;
+    private long machineSteps;
 
     /** Whether heartbeats may be batched with those of other groups. Those that a read waits for are not. */
     private boolean batching;
@@ -76,6 +82,23 @@ public final class ElectionDriver implements Effect.Port {
         this.timer = new WakeTimer(host, timeout);
     }
 
+    /** Counts the work of Log and Machine as a sign of health, even while their probes wait. */
+    public void watch(ActorProgress log, FoldTimer machine) {
+        logProgress = log;
+        folds = machine;
+        core.nameFoldsBy(machine::sentence);
+    }
+
+    private void noteProgress(ActorProgress log, FoldTimer machine, long now) {
+        if (log.steps() != logSteps) {
+            logSteps = log.steps();
+            core.logWorked(now);
+        }
+        long steps = machine.progress().steps();
+        core.machineWorked(steps != machineSteps, machine::toleratesFold, now);
+        machineSteps = steps;
+    }
+
     /** Called once, before any message. */
     public void start() {
         perform(core.start(host.nanos()));
@@ -92,6 +115,9 @@ public final class ElectionDriver implements Effect.Port {
             lost.record(timer.dueAt(), now);
         }
         core.extendTimeouts(lost.allowance(timeout, now));
+        if (logProgress != null && folds != null) {
+            noteProgress(logProgress, folds, now);
+        }
         perform(decide(message, now));
     }
 

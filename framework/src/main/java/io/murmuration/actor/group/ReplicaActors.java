@@ -1,5 +1,6 @@
 package io.murmuration.actor.group;
 
+import io.murmuration.actor.ActorProgress;
 import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
@@ -183,7 +184,8 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 context.settings(),
                 context.actor().getSystem().settings().config());
         lifecycle.attach(core);
-        MachineActivity activity = new MachineActivity(System::nanoTime);
+        MachineActivity activity = new MachineActivity(
+                System::nanoTime, context.settings().electionTimeout().toNanos());
         ActorRef<MachineMessage> machine = spawn(
                 unlogged(activity.of(MachineActor.create(lean, core, effectRunner(), unreadableTable), core)),
                 "machine-behind",
@@ -208,7 +210,9 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                 store,
                 Objects.requireNonNull(snapshots),
                 context.gateway(),
-                context.actor().getSelf());
+                context.actor().getSelf(),
+                activity.folds(),
+                new ActorProgress());
         introduce(refs, state, lean, activity);
         lifecycle.actorsStarted();
     }

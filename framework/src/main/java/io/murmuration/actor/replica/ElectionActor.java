@@ -86,6 +86,7 @@ public final class ElectionActor implements ElectionDriver.FailureDetector {
                 delay -> timers.startSingleTimer(new ElectionMessage.Wake(), delay));
         LostTime lost = monitor == null ? new LostTime() : monitor.lostTime();
         ElectionDriver driver = new ElectionDriver(context.replica(), core, group.electionTimeout(), host, this, lost);
+        driver.watch(refs.logProgress(), refs.folds());
         driver.start();
         return Behaviors.receiveMessage(message -> {
             if (message instanceof ElectionMessage.AskStatus ask) {

@@ -1,6 +1,7 @@
 package io.murmuration.actor.replica;
 
 import io.murmuration.GroupSettings;
+import io.murmuration.actor.ActorProgress;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.driver.LogDiskBudget;
@@ -76,7 +77,8 @@ public final class LogActor {
                         NodeTables tables = NodeTables.of(actor.getSystem());
                         driver.holdEntities(tables.comparisons(), tables.acceptsMissingHashes(lean.group()));
                     }
-                    return running(driver, core, lean.recorder());
+                    core.watchMachine(refs.folds()::isBusy);
+                    return running(driver, core, lean.recorder(), refs.logProgress());
                 })
                 .onAnyMessage(early -> Behaviors.same())
                 .build()));
@@ -91,9 +93,13 @@ public final class LogActor {
                 settings.leaseDriftPercent().isPresent() ? "on" : "off");
     }
 
-    private static Behavior<LogMessage> running(LogDriver driver, ReplicatedLog core, GroupRecorder recorder) {
+    private static Behavior<LogMessage> running(
+            LogDriver driver, ReplicatedLog core, GroupRecorder recorder, ActorProgress progress) {
+        progress.statusFrom(driver::status);
         return Behaviors.receive(
                 (actor, message) -> {
+                    progress.step();
+                    progress.answerStatus();
                     if (message instanceof LogMessage.AskStatus ask) {
                         ask.replyTo().tell(driver.status());
                     } else if (!(message instanceof ReplicaRefs)) {
@@ -104,6 +110,7 @@ public final class LogActor {
                 },
                 (actor, signal) -> {
                     if (signal instanceof PostStop) {
+                        progress.statusFrom(null);
                         driver.stop();
                     }
                     return Behaviors.same();

@@ -1,7 +1,9 @@
 package io.murmuration.actor.replica;
 
+import io.murmuration.actor.FoldTimer;
 import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.dispatch.CompletionDispatcher;
 import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.EntityScans;
@@ -10,6 +12,7 @@ import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.leader.LeaderCounts;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
@@ -56,21 +59,37 @@ public final class MachineActor {
                             CompletionDispatcher.threads(actor.getSystem()).execute(job);
                     MachineDriver driver = new MachineDriver(
                             context.replica(), core, context.memory(), scans, host, hashing, copying, effects);
+                    core.appliedState().evaluator().reportTo(refs.folds(), false);
                     driver.start();
-                    return running(driver, core, context.recorder(), unreadable);
+                    return running(
+                            driver,
+                            core,
+                            context.recorder(),
+                            refs.folds(),
+                            () -> driver.status(
+                                    () -> NodeTables.of(actor.getSystem()).cacheUse(), unreadable));
                 })
                 .onAnyMessage(early -> Behaviors.same())
                 .build()));
     }
 
     private static Behavior<MachineMessage> running(
-            MachineDriver driver, Machine<?> core, GroupRecorder recorder, String unreadable) {
+            MachineDriver driver,
+            Machine<?> core,
+            GroupRecorder recorder,
+            FoldTimer folds,
+            Supplier<StatusPart> status) {
+        folds.progress().statusFrom(status);
         return Behaviors.receive(
                 (actor, message) -> {
+                    folds.progress().answerStatus();
+                    String slow = folds.takeSlow();
+                    if (slow != null) {
+                        driver.warn("a fold is slow, and all commands and reads wait for it (" + slow
+                                + "; split its work, or move it to an effect)");
+                    }
                     if (message instanceof MachineMessage.AskStatus ask) {
-                        ask.replyTo()
-                                .tell(driver.status(
-                                        () -> NodeTables.of(actor.getSystem()).cacheUse(), unreadable));
+                        ask.replyTo().tell(status.get());
                     } else if (!(message instanceof ReplicaRefs)) {
                         long before = core.applied().index();
                         LeaderCounts counted = driver.counts();
@@ -85,6 +104,7 @@ public final class MachineActor {
                 },
                 (actor, signal) -> {
                     if (signal instanceof PostStop) {
+                        folds.progress().statusFrom(null);
                         driver.stop();
                     }
                     return Behaviors.same();

@@ -7,6 +7,7 @@ import io.murmuration.actor.ReplicaRefs;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StatusReplies;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -22,12 +23,22 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  */
 public final class StatusActor extends AbstractBehavior<Object> {
     private static final Object TOO_LATE = "too late";
+    private static final Object LATE = "late";
+
+    /** After this time, Log and Machine are asked ahead of their mailboxes. */
+    private static final Duration LATE_AFTER = Duration.ofMillis(250);
 
     private final CompletableFuture<StatusReplies> answer;
+    private final ReplicaRefs replica;
     private StatusReplies replies;
 
-    private StatusActor(ActorContext<Object> context, StatusReplies replies, CompletableFuture<StatusReplies> answer) {
+    private StatusActor(
+            ActorContext<Object> context,
+            StatusReplies replies,
+            ReplicaRefs replica,
+            CompletableFuture<StatusReplies> answer) {
         super(context);
+        this.replica = replica;
         this.replies = replies;
         this.answer = answer;
     }
@@ -45,6 +56,7 @@ public final class StatusActor extends AbstractBehavior<Object> {
             StatusReplies replies, ReplicaRefs replica, CompletableFuture<StatusReplies> answer) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             timers.startSingleTimer(TOO_LATE, StatusReplies.TIMEOUT);
+            timers.startSingleTimer(LATE, LATE_AFTER);
             replica.election()
                     .tell(new ElectionMessage.AskStatus(context.getSelf().narrow()));
             replica.log().tell(new LogMessage.AskStatus(context.getSelf().narrow()));
@@ -52,7 +64,7 @@ public final class StatusActor extends AbstractBehavior<Object> {
                     .tell(new MachineMessage.AskStatus(context.getSelf().narrow()));
             replica.snapshots()
                     .tell(new SnapshotsMessage.AskStatus(context.getSelf().narrow()));
-            return new StatusActor(context, replies, answer);
+            return new StatusActor(context, replies, replica, answer);
         }));
     }
 
@@ -63,12 +75,24 @@ public final class StatusActor extends AbstractBehavior<Object> {
                     replies = replies.with(part);
                     return replies.complete() ? answered() : this;
                 })
+                .onMessageEquals(LATE, this::askAhead)
                 .onMessageEquals(TOO_LATE, this::answered)
                 .build();
     }
 
+    private Behavior<Object> askAhead() {
+        if (replies.log() == null) {
+            replica.logProgress().askStatus(getContext().getSelf()::tell);
+        }
+        if (replies.machine() == null) {
+            replica.folds().progress().askStatus(getContext().getSelf()::tell);
+        }
+        return this;
+    }
+
     private Behavior<Object> answered() {
-        answer.complete(replies);
+        answer.complete(
+                replies.machine() == null ? replies.withFold(replica.folds().sentence()) : replies);
         return Behaviors.stopped();
     }
 }

@@ -32,6 +32,8 @@ public final class Evaluator<S> {
     private final ReplyEncoder replies;
     private final boolean observed;
     private @Nullable FoldFailed observerFailure;
+    private FoldMonitor monitor = FoldMonitor.NONE;
+    private boolean dryRuns;
 
     // The time of the last command, which the others of its batch share.
     private LogTime time = LogTime.START;
@@ -46,6 +48,16 @@ public final class Evaluator<S> {
         this.codec = blueprint.codec();
         this.replies = new ReplyEncoder(machine, codec);
         this.observed = !machine.equals(machine.spi().unobserved());
+    }
+
+    /** Reports each fold from now on. */
+    public void reportTo(FoldMonitor folds, boolean asDryRuns) {
+        monitor = folds;
+        dryRuns = asDryRuns;
+    }
+
+    public FoldMonitor monitor() {
+        return monitor;
     }
 
     /**
@@ -68,6 +80,7 @@ public final class Evaluator<S> {
     Change evaluate(PreparedEntry next, Encoded encoded, FoldRules rules) {
         Meta meta = metaOf(next);
         Command<?> command = decode(encoded, meta);
+        monitor.folds(next, command, dryRuns);
         Applied<S, ?> result = fold(command, meta, rules);
         // A logged result is the same on all replicas, so they compare no digests of its values.
         OutcomeChain chain = state.logsResults() ? null : state.outcomes();

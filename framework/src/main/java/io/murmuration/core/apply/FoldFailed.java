@@ -56,13 +56,17 @@ public final class FoldFailed extends RuntimeException {
 
     /** Creates the exception for a fold that threw, or returned an action that cannot be encoded. */
     public static FoldFailed threw(String group, long index, Object command, Throwable cause) {
-        Object own = command instanceof Relayed<?> relayed ? Objects.requireNonNull(relayed.command()) : command;
-        String name = own instanceof Response<?, ?> answer
-                ? answer.commandType().getName() + "'s answer"
-                : Request.unwrap(own).getClass().getName();
-        FoldFailed failure = new FoldFailed(group, index, name, "could not be folded", cause);
+        FoldFailed failure = new FoldFailed(group, index, nameOf(command), "could not be folded", cause);
         failure.foldThrew = true;
         return failure;
+    }
+
+    /** The class of the application's command, without the framework's envelopes. */
+    public static String nameOf(Object command) {
+        Object own = command instanceof Relayed<?> relayed ? Objects.requireNonNull(relayed.command()) : command;
+        return own instanceof Response<?, ?> answer
+                ? answer.commandType().getName() + "'s answer"
+                : Request.unwrap(own).getClass().getName();
     }
 
     /** Creates the exception for an entry or a snapshot of a machine version that this node does not implement. */

@@ -668,6 +668,9 @@ public final class Machine<S> {
             if (next == null || isSuspended() || waitsForCopy() || addedBytes() > addedMax) {
                 return null;
             }
+            if (count > 0 && appliedState.evaluator().monitor().isTurnOver()) {
+                return null;
+            }
             if (!(next.entry().payload() instanceof Payload.NoOp) && !memory.admits(TableMemory.Use.CHANGES)) {
                 waitsForNode = true;
                 return null;

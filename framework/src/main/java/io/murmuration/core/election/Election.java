@@ -9,6 +9,8 @@ import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -190,6 +192,21 @@ public final class Election {
         state.stalls.logAnswered(last, commit, writing, written, now);
         roles.healthReported(now);
         return state.take();
+    }
+
+    /** Log has handled messages since the last call. */
+    public void logWorked(long now) {
+        state.stalls.logWorked(now);
+    }
+
+    /** Takes whether the Machine has made a step since the last call, and whether its current fold may be slow. */
+    public void machineWorked(boolean stepped, BooleanSupplier toleratesFold, long now) {
+        state.stalls.machineWorked(stepped, toleratesFold, now);
+    }
+
+    /** Sets the source of a sentence that names the Machine's current fold, or is empty. */
+    public void nameFoldsBy(Supplier<String> sentence) {
+        state.stalls.nameFoldsBy(sentence);
     }
 
     /** Takes the count that rises while Log sends a large entry. Called before {@code logPulse}. */

@@ -1,14 +1,16 @@
 package io.murmuration.core.election;
 
 import io.murmuration.core.model.EntryId;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Detects stalls of this replica's Log, disk and Machine, and keeps their latest answers to health probes. The results
  * go into heartbeat replies and trigger leadership transfers, but never decide a vote. Not thread-safe.
  *
  * <p>A stall is a probe that stays unanswered for {@link #STALL_TIMEOUTS} T, or work that waits that long without
- * progress. Any progress counts, however slow: a disk that takes 3 T per write is not stalled. Time in which this node
- * neither led nor heard a leader, or was paused, is not counted.
+ * progress. Any progress counts, however slow: a disk that takes 3 T per write is not stalled, nor is an actor that
+ * works through a long mailbox. Time in which this node neither led nor heard a leader, or was paused, is not counted.
  *
  * <p>A component is probed again only after it has answered, so that a hung actor's mailbox does not fill up, and at
  * most every T/20, so that read rounds add no load.
@@ -18,6 +20,9 @@ final class StallDetector {
     static final int STALL_TIMEOUTS = 4;
     /** How many election timeouts without a commit indicate a gray failure of the replication path. */
     static final int GREY_TIMEOUTS = 5;
+
+    /** After this many answers to probes, whatever was waiting in the actor's mailbox has been handled. */
+    private static final int ANSWERS_MAX = 4;
 
     private final long timeout;
     private final Probe log = new Probe();
@@ -31,6 +36,7 @@ final class StallDetector {
     private long applied;
     private boolean ever;
     private long checkedAt;
+    private Supplier<String> currentFold = () -> "";
 
     /** What a starved node adds to the time that makes a stall. */
     private long extension;
@@ -40,6 +46,9 @@ final class StallDetector {
         boolean unanswered;
         boolean answered;
         long at;
+
+        /** When it was sent, or the actor was last seen to work. */
+        long since;
     }
 
     /** Tracks an index that must advance while work is waiting. */
@@ -47,13 +56,20 @@ final class StallDetector {
         private boolean waits;
         private long index;
         private long since;
+        private long answers;
 
         void at(long now, long reached, boolean more) {
             if (!waits || reached != index) {
                 since = now;
+                answers = 0;
             }
             waits = more;
             index = reached;
+        }
+
+        /** The message that ends the wait may still be in the mailbox of a busy actor. */
+        void excuse() {
+            since = answers < ANSWERS_MAX ? checkedAt : since;
         }
 
         long span(long now) {
@@ -92,6 +108,8 @@ final class StallDetector {
         discountGap(now);
         log.unanswered = false;
         log.answered = true;
+        disk.answers++;
+        majority.answers++;
         last = end;
         commit = committed;
         disk.at(now, written, writing);
@@ -103,8 +121,37 @@ final class StallDetector {
         discountGap(now);
         machine.unanswered = false;
         machine.answered = true;
+        fold.answers++;
         applied = index;
         fold.at(now, applied, commit > applied);
+    }
+
+    /** Log has handled other messages than its probe. Work counts as of the last check, as a gap may follow that. */
+    void logWorked(long now) {
+        if (isLate(log, now)) {
+            log.since = checkedAt;
+            disk.excuse();
+            majority.excuse();
+        }
+    }
+
+    /** Takes whether the Machine has done other work than its probe, and whether it is in a fold that may be slow. */
+    void machineWorked(boolean stepped, BooleanSupplier toleratesFold, long now) {
+        boolean folds = isLate(machine, now) && toleratesFold.getAsBoolean();
+        if (folds || (stepped && isLate(machine, now))) {
+            machine.since = checkedAt;
+            fold.answers = folds ? 0 : fold.answers;
+            fold.excuse();
+        }
+    }
+
+    void nameFoldsBy(Supplier<String> sentence) {
+        currentFold = sentence;
+    }
+
+    /** A sentence that names the fold that the Machine is in, or else empty. */
+    String currentFold() {
+        return currentFold.get();
     }
 
     /** Records the end of the log, which Log has reported outside a health probe. */
@@ -154,9 +201,9 @@ final class StallDetector {
     Health health(long now) {
         long at = ever && now - checkedAt > timeout ? checkedAt : now;
         return new Health(
-                log.unanswered ? at - log.at : 0,
+                log.unanswered ? at - log.since : 0,
                 disk.span(at),
-                machine.unanswered ? at - machine.at : 0,
+                machine.unanswered ? at - machine.since : 0,
                 fold.span(at),
                 majority.span(at));
     }
@@ -189,7 +236,11 @@ final class StallDetector {
     }
 
     private boolean owes(Probe probe, long now) {
-        return !probe.answered || (probe.unanswered && now - probe.at >= timeout / 2);
+        return !probe.answered || isLate(probe, now);
+    }
+
+    private boolean isLate(Probe probe, long now) {
+        return probe.unanswered && now - probe.at >= timeout / 2;
     }
 
     private boolean asks(Probe probe, long now) {
@@ -199,11 +250,12 @@ final class StallDetector {
         probe.ever = true;
         probe.unanswered = true;
         probe.at = now;
+        probe.since = now;
         return true;
     }
 
     private boolean hangs(Probe probe, long now) {
-        return probe.unanswered && now - probe.at >= STALL_TIMEOUTS * timeout + extension;
+        return probe.unanswered && now - probe.since >= STALL_TIMEOUTS * timeout + extension;
     }
 
     /** Discounts a gap of more than T since the last call: no heartbeat arrived, or the process was paused. */
@@ -211,7 +263,9 @@ final class StallDetector {
         long gap = now - checkedAt;
         if (ever && gap > timeout) {
             log.at += gap;
+            log.since += gap;
             machine.at += gap;
+            machine.since += gap;
             disk.since += gap;
             fold.since += gap;
             majority.since += gap;

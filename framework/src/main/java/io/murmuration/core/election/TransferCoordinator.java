@@ -238,8 +238,12 @@ final class TransferCoordinator {
         if (hangs) {
             Peer ahead =
                     SuccessorRule.appliedMore(state.stalls.applied(), heard).orElse(null);
-            reportStuck("This node has applied no command for " + millis(StallDetector.STALL_TIMEOUTS)
-                    + " ms. Check whether its fold or a query hangs, or its entities wait for memory. "
+            String fold = state.stalls.currentFold();
+            reportStuck("This node has applied no command for " + millis(StallDetector.STALL_TIMEOUTS) + " ms. "
+                    + (fold.isEmpty()
+                            ? "Check whether its fold or a query hangs, or its entities wait for memory."
+                            : fold)
+                    + " "
                     + whoTakesOver(ahead));
             if (ahead != null) {
                 state.cooldown.begin(TransferCooldown.TIMEOUTS * state.timeout, now);

@@ -71,13 +71,14 @@ final class DryRunGate {
         return due;
     }
 
-    /** Returns true once, if there has been no result by the deadline. */
-    boolean becomesOverdue(long now) {
+    /** Returns true once, if there has been no result by the deadline. A busy Machine extends it. */
+    boolean becomesOverdue(LogState state, long now) {
         if (!Deadline.due(overdueAt, now)) {
             return false;
         }
-        overdueAt = Deadline.NEVER;
-        return true;
+        boolean busy = state.isMachineBusy();
+        overdueAt = busy ? Deadline.after(now, state.settings().timeoutNanos() / 2) : Deadline.NEVER;
+        return !busy;
     }
 
     /** Whether this is the awaited result. If so, its entries must be appended, or {@link #discard} be called. */

@@ -85,7 +85,15 @@ final class DurabilityTracker {
         }
     }
 
-    /** How long the oldest write has waited for the disk; 0 if none is in flight. */
+    /** A write has completed, so the wait of the next one begins now. */
+    void progressed(long now) {
+        Pending next = pending.peek();
+        if (next != null) {
+            next.since = now;
+        }
+    }
+
+    /** How long the oldest write has waited without an earlier one completing; 0 if none is in flight. */
     long oldest(long now) {
         Pending oldest = pending.peek();
         return oldest == null ? 0 : now - oldest.since;

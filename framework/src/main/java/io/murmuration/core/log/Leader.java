@@ -569,7 +569,7 @@ final class Leader {
         if (dryRun.resumes(now)) {
             flush(now);
         }
-        if (dryRun.becomesOverdue(now)
+        if (dryRun.becomesOverdue(state, now)
                 && !transfer.holdsBack()
                 && !state.members().deleted()) {
             // A leader whose Machine hangs resigns only to a node that has applied more, which takes an entry.

@@ -12,6 +12,7 @@ import io.murmuration.core.model.time.LinkWindows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class LogState {
     private boolean wasMember;
     private int redirectPosition;
     private LinkWindows links = new LinkWindows();
+    private BooleanSupplier machineBusy = () -> false;
 
     LogState(Peer self, LogSettings settings, Recovered recovered) {
         this.self = self;
@@ -106,6 +108,14 @@ final class LogState {
     /** The heap that evicted entries still take: in the journal's index, in reads, and waiting in the Machine. */
     long evictedHeapBytes() {
         return tail.indexBytesAfter(0) + reads.bytes() + applyWindow.waitingBytesUpTo(tail.evictedTo());
+    }
+
+    void watchMachine(BooleanSupplier busy) {
+        machineBusy = busy;
+    }
+
+    boolean isMachineBusy() {
+        return machineBusy.getAsBoolean();
     }
 
     LinkWindows links() {

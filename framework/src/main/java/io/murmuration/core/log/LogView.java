@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param durable the last index that is durable here
  * @param snapshot the last index that the newest snapshot includes, or 0
  * @param room its memory use and limit
- * @param oldestWrite how long the oldest unfinished write has waited for the disk, in nanoseconds; 0 if there is none
+ * @param oldestWrite how long writes have waited without one completing, in nanoseconds; 0 if there is none
  * @param outside why this node is not a member, or null if it is one
  * @param apart why this member does not count toward the quorum or has not caught up yet; otherwise null
  * @param leading the leader's view, or null if this node is not the leader

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +155,7 @@ public final class ReplicatedLog {
      */
     public List<Effect> written(long sequence, long now) {
         state.durability().written(sequence);
+        state.durability().progressed(now);
         state.prefix().written(sequence);
         if (leader != null) {
             leader.durable(now);
@@ -298,6 +300,11 @@ public final class ReplicatedLog {
     /** Shares the windows for catch-up with the node's other groups. Called before the first message. */
     public void shareLinks(LinkWindows links) {
         state.links(links);
+    }
+
+    /** Lets a dry run take longer while the Machine is making progress. Called before the first message. */
+    public void watchMachine(BooleanSupplier busy) {
+        state.watchMachine(busy);
     }
 
     /** Compacts the log up to a durable local snapshot (§7). */

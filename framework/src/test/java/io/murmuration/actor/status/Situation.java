@@ -181,6 +181,7 @@ public final class Situation {
                 notices,
                 StatusPart.Contacts.NONE,
                 List.of(),
+                "",
                 "");
     }
 

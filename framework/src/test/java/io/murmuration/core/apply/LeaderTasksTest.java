@@ -431,4 +431,24 @@ class LeaderTasksTest {
                         .replaced())
                 .hasSize(1);
     }
+
+    @Test
+    void aDryRunAndASliceEndWhenTheirTimeIsUp() {
+        group.machine
+                .appliedState()
+                .evaluator()
+                .reportTo(
+                        new FoldMonitor() {
+                            @Override
+                            public boolean isTurnOver() {
+                                return true;
+                            }
+                        },
+                        false);
+        Payload[] commands = {group.proposed("a"), group.proposed("b")};
+
+        assertThat(dryRun(commands).count()).isOne();
+        assertThat(group.machine.committed(group.next(commands), true)).contains(new Effect.Continue());
+        assertThat(group.machine.state()).containsExactly("a");
+    }
 }

@@ -156,4 +156,16 @@ class DryRunGateTest {
                 .extracting(Entry::payload)
                 .containsExactly(new Payload.Tick());
     }
+
+    @Test
+    void aDryRunIsNotOvertakenWhileTheMachineIsBusy() {
+        proposed(1);
+        log.watchMachine(() -> true);
+        log.wake(10 * Logs.T.toNanos());
+        assertThat(log.last().index()).isEqualTo(1);
+
+        log.watchMachine(() -> false);
+        log.wake(11 * Logs.T.toNanos());
+        assertThat(log.entry(2).payload()).isEqualTo(new Payload.NoOp());
+    }
 }

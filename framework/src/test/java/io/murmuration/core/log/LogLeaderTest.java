@@ -462,6 +462,16 @@ class LogLeaderTest {
                 .isInstanceOf(IllegalStateException.class);
     }
 
+    @Test
+    void aWriteHasWaitedOnlySinceTheOneBeforeItCompleted() {
+        ReplicatedLog log = leader(3, List.of(), first);
+        proposeAndFlush(log, 1, 8, 1);
+
+        log.written(1, 700);
+
+        assertThat(log.view(1_000).oldestWrite()).isEqualTo(300);
+    }
+
     /** Entry 1 is committed with b's help, and both followers are idle. */
     private void commitNoOp(ReplicatedLog log) {
         long noOp = log.last().index();

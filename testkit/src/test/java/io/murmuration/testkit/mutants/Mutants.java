@@ -25,6 +25,7 @@ final class Mutants {
         all.addAll(LeadershipMutants.handingOver());
         all.addAll(LeadershipMutants.successors());
         all.addAll(StallMutants.resigning());
+        all.addAll(StallMutants.busy());
         all.addAll(StallMutants.leading());
         all.addAll(StallMutants.leases());
         all.addAll(SlowDiskMutants.leading());

@@ -47,6 +47,22 @@ final class StallMutants {
                         .caughtBy("STEADY_LEADER"));
     }
 
+    static List<Mutant> busy() {
+        String detector = "io.murmuration.core.election.StallDetectorTest#";
+        String timer = "io.murmuration.actor.FoldTimerTest#";
+        return List.of(
+                Mutant.of("busy Machine counts as stalled", "stalls", "a long queue moves the leadership")
+                        .patch(DETECTOR, "machine.since = checkedAt;", "")
+                        .caughtByUnitTest(detector + "actorsThatWorkThroughLongMailboxesStallOnlyOnceTheyStop"),
+                Mutant.of("busy actor excuses every wait", "stalls", "a loaded leader that cannot write stays leader")
+                        .patch(DETECTOR, "answers < ANSWERS_MAX", "true")
+                        .caughtByUnitTest(
+                                detector + "busyActorsHideNeitherADiskThatHangsNorEntriesThatAreNeverApplied"),
+                Mutant.of("slow dry run forgotten", "stalls", "a slow timer rotates the leadership for ever")
+                        .patch("actor/FoldTimer.java", "if (ended.dryRun())", "if (false)")
+                        .caughtByUnitTest(timer + "aDryRunOfAnyLengthIsToleratedInTheEnd"));
+    }
+
     static List<Mutant> leading() {
         return List.of(
                 Mutant.of("priorities ignored", "priorities", "the preferred node never becomes leader")

@@ -121,6 +121,7 @@ final class DryRuns {
             if (table != null) {
                 state.replaceTable(table.guardedBy(guard));
             }
+            state.evaluator().reportTo(committed.evaluator().monitor(), true);
             copy = new SpeculativeState(state, result.mutable, committed, sent, room, port);
         }
         if (result.failure != null) {
@@ -227,6 +228,7 @@ final class DryRuns {
                 && resultBytes < RESULT_BYTES_MAX
                 && memory.usedBytes() < usedMax
                 && HeapData.of(speculative.state) < heapMax
+                && (count == 0 || !committed.evaluator().monitor().isTurnOver())
                 && (count == 0 || !speculative.needsFreshCopy())
                 && (count == 0 || hasRoom())) {
             Entry entry = next.entries().get(count++);

@@ -1,0 +1,179 @@
+package io.murmuration.actor;
+
+import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.FoldMonitor;
+import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.text.Printable;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a slow fold from one that hangs, and names it. A leadership transfer discards a dry run, and the next leader
+ * repeats it, so a slow one that counted as a stall would never be logged. Thread-safe; on the hot path.
+ *
+ * <p>A fold is tolerated for a while if it computes, because it would take as long on any member. One that blocks may
+ * wait for this node's disk, so it is tolerated only after a dry run of its class has been slow here and has ended.
+ */
+public final class FoldTimer implements FoldMonitor {
+    /** After this time, the Machine turns to its other messages. */
+    static final long TURN_NANOS = 100_000_000;
+
+    /** From how many T on a step is slow. */
+    static final int SLOW_TIMEOUTS = 3;
+
+    /** For how many T a fold may compute. */
+    static final int COMPUTING_TIMEOUTS = 40;
+
+    /** A slow dry run is remembered for this many times its duration, in which every other voter can try it. */
+    static final int REMEMBERED = 50;
+
+    private static final int KEY_CHARS_MAX = 200;
+
+    private final LongSupplier clock;
+    private final long timeout;
+    private final Predicate<Thread> computes;
+    private final ActorProgress progress = new ActorProgress();
+
+    /** Bounded by the classes of the machine's commands. */
+    private final Map<String, Allowance> allowances = new HashMap<>(0);
+
+    /** Null between messages. */
+    private @Nullable Thread thread;
+
+    private long turnAt;
+    private long stepAt;
+    private long workedAt;
+    private boolean folding;
+    private @Nullable Fold fold;
+    private @Nullable String slow;
+
+    private record Allowance(long nanos, long until) {}
+
+    private record Fold(PreparedEntry entry, Object command, boolean dryRun) {
+        String type() {
+            return FoldFailed.nameOf(command);
+        }
+
+        String name() {
+            ManagedState.Timer timer = entry.timer();
+            ManagedState.Effect effect = entry.effect();
+            return type()
+                    + (timer == null ? "" : " for the timer " + Printable.of(timer.key(), KEY_CHARS_MAX))
+                    + (effect == null ? "" : " for the effect " + effect.id());
+        }
+    }
+
+    public FoldTimer(LongSupplier clock, long timeoutNanos) {
+        this(clock, timeoutNanos, FoldTimer::computes);
+    }
+
+    FoldTimer(LongSupplier clock, long timeoutNanos, Predicate<Thread> computes) {
+        this.clock = clock;
+        this.timeout = timeoutNanos;
+        this.computes = computes;
+    }
+
+    /** A thread that reads from a disk or a socket is runnable too, but in native code. */
+    @SuppressWarnings("deprecation") // Thread.threadId needs Java 19
+    private static boolean computes(Thread thread) {
+        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+        return info != null && info.getThreadState() == Thread.State.RUNNABLE && !info.isInNative();
+    }
+
+    /** Counts the Machine's messages, folds and reads. */
+    public ActorProgress progress() {
+        return progress;
+    }
+
+    synchronized void beginTurn() {
+        thread = Thread.currentThread();
+        turnAt = clock.getAsLong();
+        step(false, turnAt);
+    }
+
+    synchronized void endTurn() {
+        if (fold != null) {
+            step(false, clock.getAsLong());
+        }
+        thread = null;
+    }
+
+    /** Ends a step and begins the next. Applying logged results counts as folding. */
+    synchronized void step(boolean folds, long now) {
+        if (fold != null && now - stepAt >= SLOW_TIMEOUTS * timeout) {
+            endedSlowly(fold, now - stepAt, now);
+        }
+        fold = null;
+        folding = folds;
+        stepAt = now;
+        workedAt = now;
+        progress.step();
+    }
+
+    private void endedSlowly(Fold ended, long nanos, long now) {
+        slow = String.format(Locale.ROOT, "%s took %,d ms", ended.name(), nanos / 1_000_000);
+        if (ended.dryRun()) {
+            // It grows in steps, so that one long hang does not hide the next for as long.
+            long before = allowanceOf(ended, now);
+            long allowed = Math.min(2 * nanos, Math.max(2 * COMPUTING_TIMEOUTS * timeout, 4 * before));
+            allowances.put(ended.type(), new Allowance(Math.max(before, allowed), now + REMEMBERED * nanos));
+        }
+    }
+
+    private long allowanceOf(@Nullable Fold of, long now) {
+        Allowance known = of == null ? null : allowances.get(of.type());
+        return known == null || now - known.until() >= 0 ? 0 : known.nanos();
+    }
+
+    @Override
+    public synchronized void folds(PreparedEntry entry, Object command, boolean dryRun) {
+        if (thread != null) {
+            step(true, clock.getAsLong());
+            fold = new Fold(entry, command, dryRun);
+        }
+    }
+
+    @Override
+    public synchronized boolean isTurnOver() {
+        return thread != null && clock.getAsLong() - turnAt >= TURN_NANOS;
+    }
+
+    /** Whether the Machine is in a long fold that does not count as a stall. */
+    public synchronized boolean toleratesFold() {
+        long now = clock.getAsLong();
+        long nanos = now - stepAt;
+        boolean tolerates = thread != null
+                && folding
+                && nanos >= timeout / 2
+                && (nanos < allowanceOf(fold, now) || (nanos < COMPUTING_TIMEOUTS * timeout && computes.test(thread)));
+        workedAt = tolerates ? now : workedAt;
+        return tolerates;
+    }
+
+    /** Whether the Machine is handling a message, and makes progress. */
+    public synchronized boolean isBusy() {
+        return toleratesFold() || (thread != null && clock.getAsLong() - workedAt < SLOW_TIMEOUTS * timeout);
+    }
+
+    /** A sentence that names the current fold if it is a long one, or else empty. */
+    public synchronized String sentence() {
+        long nanos = clock.getAsLong() - stepAt;
+        return fold == null || nanos < TURN_NANOS
+                ? ""
+                : String.format(Locale.ROOT, "The fold of %s has run for %,d ms.", fold.name(), nanos / 1_000_000);
+    }
+
+    /** Returns once a clause about the last slow fold that has ended, and otherwise null. */
+    public synchronized @Nullable String takeSlow() {
+        String taken = slow;
+        slow = null;
+        return taken;
+    }
+}

@@ -1,0 +1,183 @@
+package io.murmuration.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.Finding;
+import io.murmuration.Group;
+import io.murmuration.Replica;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.Query;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Slow work finishes on real threads, while a leader that hangs is replaced. A stall takes 2 s. */
+@Tag("slow")
+@Tag("alone")
+final class SlowFoldsIT {
+    private static final Duration LONG = Duration.ofSeconds(40);
+    private static final AtomicInteger GROUPS = new AtomicInteger();
+    private static LocalCluster cluster;
+
+    private final List<Replica<?>> replicas = new ArrayList<>();
+    private final AtomicInteger computations = new AtomicInteger();
+    private final AtomicBoolean hung = new AtomicBoolean();
+    private final CompletableFuture<Long> release = new CompletableFuture<>();
+    private Replica<?> leader;
+    private long term;
+
+    sealed interface Work {}
+
+    record Block(int millis) implements Work, Command<Long> {}
+
+    record Compute(int millis) implements Work, Command<Long> {}
+
+    record HangOnce() implements Work, Command<Long> {}
+
+    record Schedule(int timers, int millis) implements Work, Command<Void> {}
+
+    record Count(int millis) implements Query<Long> {}
+
+    @BeforeAll
+    static void startNodes(@TempDir Path directory) {
+        cluster = new LocalCluster(directory, 3);
+        Stream.of(1, 2, 3).forEach(n -> cluster.start(n, "disk"));
+    }
+
+    @AfterAll
+    static void stopNodes() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void startGroup() {
+        Group<?> group = Group.of(
+                "slow" + GROUPS.incrementAndGet(),
+                Entities.startingFrom(0L, Work.class, work -> "one")
+                        .fold(Block.class, (count, block) -> after(block.millis(), count + 1))
+                        .fold(Compute.class, this::compute)
+                        .fold(HangOnce.class, (count, hang) -> hung.getAndSet(true) ? count + 1 : release.join())
+                        .on(Schedule.class, (count, schedule, meta) -> schedule(count, schedule))
+                        .answering(Count.class, query -> "one", (count, query) -> after(query.millis(), count))
+                        .build());
+        Stream.of(1, 2, 3).forEach(n -> replicas.add(cluster.node(n).start(group)));
+        leader = replicas.get(0);
+        join(leader.ask(new Schedule(0, 0), LONG));
+        join(leader.admin().transferLeadership("n1", LONG));
+        join(leader.ask(new Schedule(0, 0), LONG));
+        term = join(leader.status()).term();
+    }
+
+    /** Stands for application code that waits for a slow disk or service. */
+    private static long after(int millis, long value) {
+        return new CompletableFuture<Long>()
+                .completeOnTimeout(value, millis, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private long compute(long count, Compute compute) {
+        computations.incrementAndGet();
+        CompletableFuture<Long> end =
+                new CompletableFuture<Long>().completeOnTimeout(count + 1, compute.millis(), TimeUnit.MILLISECONDS);
+        while (!end.isDone()) {
+            Thread.onSpinWait();
+        }
+        return end.join();
+    }
+
+    private static Applied<Long, Void> schedule(long count, Schedule schedule) {
+        Applied<Long, Void> result = Applied.of(count);
+        for (int each = 0; each < schedule.timers(); each++) {
+            result = result.schedule("report" + each, Duration.ofMillis(300), new Block(schedule.millis()));
+        }
+        return result;
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
+    private long count() {
+        return join(replicas.get(1).query(new Count(0), LONG));
+    }
+
+    @Test
+    void aFoldThatComputesRunsOnceUnderOneLeader() {
+        assertThat(join(leader.ask(new Compute(4_000), LONG))).isOne();
+
+        assertThat(computations).hasValue(1);
+        assertThat(join(leader.status()).term()).isEqualTo(term);
+    }
+
+    @Test
+    void aTimerThatBlocksIsNamedAndFinishes() {
+        join(leader.ask(new Schedule(1, 3_000), LONG));
+
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThat(join(leader.explain()).findings())
+                        .anySatisfy(
+                                finding -> assertThat(finding.message()).contains("Block for the timer", "report0")));
+        await().atMost(LONG).until(() -> count() == 1);
+        assertThat(join(leader.status()).term()).isLessThanOrEqualTo(term + 3);
+    }
+
+    @Test
+    void aLeaderThatHangsIsReplaced() {
+        try {
+            assertThat(join(replicas.get(1).ask(new HangOnce(), Duration.ofSeconds(8))))
+                    .isOne();
+        } finally {
+            release.complete(0L);
+        }
+    }
+
+    @Test
+    void aLeaderWithManySlowTimersIsNotStalled() {
+        join(leader.ask(new Schedule(25, 200), LONG));
+
+        assertHealthyUntil(() -> count() == 25);
+    }
+
+    @Test
+    void aLeaderWithManySlowQueriesIsNotStalled() {
+        CompletableFuture<?> queries = CompletableFuture.allOf(
+                Stream.generate(() -> leader.query(new Count(200), LONG).toCompletableFuture())
+                        .limit(25)
+                        .toArray(CompletableFuture<?>[]::new));
+        join(leader.explain());
+        CompletionStage<Long> command = leader.ask(new Block(0), LONG);
+
+        assertHealthyUntil(queries::isDone);
+        assertThat(queries).isCompleted();
+        assertThat(join(command)).isOne();
+    }
+
+    private void assertHealthyUntil(Supplier<Boolean> done) {
+        List<Finding> findings = new ArrayList<>();
+        await().atMost(LONG).until(() -> {
+            findings.addAll(join(leader.explain()).findings());
+            return done.get();
+        });
+        assertThat(findings)
+                .noneMatch(finding -> finding.kind() == Finding.Kind.STALLED
+                        || finding.message().contains("stuck"));
+        assertThat(join(leader.status()).term()).isEqualTo(term);
+    }
+}
