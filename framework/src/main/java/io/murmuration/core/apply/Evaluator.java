@@ -11,7 +11,10 @@ import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.FoldRules;
+import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.internal.Refusals;
+import io.murmuration.machine.spi.EntityState;
+import io.murmuration.machine.spi.StateWrapper;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,6 +37,7 @@ public final class Evaluator<S> {
     private @Nullable FoldFailed observerFailure;
     private FoldMonitor monitor = FoldMonitor.NONE;
     private boolean dryRuns;
+    private boolean copiesWrappers;
 
     // The time of the last command, which the others of its batch share.
     private LogTime time = LogTime.START;
@@ -54,6 +58,11 @@ public final class Evaluator<S> {
     public void reportTo(FoldMonitor folds, boolean asDryRuns) {
         monitor = folds;
         dryRuns = asDryRuns;
+    }
+
+    /** Gives each fold its own copy of the wrappers around the entities, because they may be mutable. */
+    public void copyWrappers() {
+        copiesWrappers = true;
     }
 
     public FoldMonitor monitor() {
@@ -138,14 +147,26 @@ public final class Evaluator<S> {
     }
 
     private Applied<S, ?> fold(Command<?> command, Meta meta, FoldRules rules) {
-        S before = state.stateUnder(rules);
+        S shared = state.stateUnder(rules);
         try {
+            S before = copiesWrappers ? withCopiedWrappers(shared) : shared;
             return state.rules().allowsAnyKey()
                     ? machine.apply(before, command, meta)
                     : Keys.restricted(() -> machine.apply(before, command, meta));
         } catch (Throwable thrown) { // includes the checked exceptions of Kotlin, Scala and Lombok, and Errors
             throw failure(command, meta, thrown);
         }
+    }
+
+    @SuppressWarnings({"unchecked", "deprecation"}) // a copy of an S; EntityState is deprecated for users only
+    private S withCopiedWrappers(S shared) {
+        Object wrappers = EntityState.withoutTable(Objects.requireNonNull(shared));
+        Object copy = codec.decodeState(codec.encodeState(wrappers, Long.MAX_VALUE));
+        if (shared instanceof LoggedWrapper) {
+            // It is immutable, and finds its changes by identity.
+            copy = ((StateWrapper<Object>) shared).withContent(((StateWrapper<Object>) copy).content());
+        }
+        return (S) EntityState.rewrapped(copy, Objects.requireNonNull(EntityState.in(shared)));
     }
 
     private RuntimeException failure(Command<?> command, Meta meta, Throwable thrown) {

@@ -15,6 +15,7 @@ import io.murmuration.machine.Index;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Rows;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.StateWrapper;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardClients;
@@ -55,7 +56,16 @@ final class Application {
         /** No effects and no options, so that only the heap sets limits. */
         DEFAULTS,
         REFUSES_KEYS,
-        OBSERVED
+        OBSERVED,
+        /** A wrapper with a list that its fold modifies. */
+        WRAPPED
+    }
+
+    record Audited<S>(List<String> keys, S content) implements StateWrapper<S> {
+        @Override
+        public Audited<S> withContent(S next) {
+            return new Audited<>(keys, next);
+        }
     }
 
     /** The upgrade command of each machine version, from 1. */
@@ -102,10 +112,24 @@ final class Application {
             service = ShardedGroup.of("recorded", own, Change.class, Change::key, size);
         }
         StateMachine<?> whole = isSharded() ? ShardGroups.machinesOf(service).apply(0) : service.machine();
+        whole = has(Trait.WRAPPED) ? audited(whole) : whole;
         machine = has(Trait.OBSERVED) ? whole.observed((command, meta, before, result) -> {}) : whole;
         Codec production = ProductionCodec.of(machine);
         codec = RecordingCodec.around(production);
         digests = GroupDigests.of(production);
+    }
+
+    private static <S> StateMachine<?> audited(StateMachine<S> own) {
+        return own.spi()
+                .derive(inner -> StateMachine.startingFrom(new Audited<>(new ArrayList<>(), inner.initial()))
+                        .on(Do.class, (state, command, meta) -> {
+                            state.keys().add(command.key());
+                            return Applied.of(
+                                    state.withContent(inner.apply(state.content(), command, meta)
+                                            .state()),
+                                    "");
+                        })
+                        .covering(Do.class));
     }
 
     boolean has(Trait trait) {

@@ -227,6 +227,19 @@ final class LoggedResultsTest {
     }
 
     @Test
+    void aLeaderWithAMutableWrapperLogsTheChangesOfAdmittedCommands() {
+        leader = lead(Trait.ENTITIES, Trait.DEFAULTS, Trait.WRAPPED);
+        leader.run("a", "add 1");
+        leader.run("b", "throw");
+        leader.elect();
+        leader.run("c", "add 1");
+
+        assertThat(leader.valueOf("c")).isOne();
+        assertThat(((Application.Audited<?>) leader.replica.state()).keys()).containsExactly("a", "c");
+        assertThat(follow()).isEqualTo(leadersHash());
+    }
+
+    @Test
     void aQueuedCommandDoesNotOvertakeAnUpgrade() {
         leader.application.upgrade = new Do("a", "add 100");
         leader.beforeDryRun = payload -> {

@@ -35,9 +35,14 @@ public final class DryRunCopy {
     static DryRunCopy completing(Object original, Codec codec, long bytesMax, Supplier<AppliedState<?>> rest) {
         try {
             boolean mutable = !codec.isImmutable(original);
-            Object state = mutable ? codec.decodeState(codec.encodeState(original, bytesMax)) : original;
             AppliedState<?> copy = rest.get();
-            copy.replaceState(state);
+            if (mutable && copy.schema() != null && copy.rules().storesSchema()) {
+                // Only a wrapper can be mutable, and a result must show what a fold has changed in it.
+                copy.evaluator().copyWrappers();
+                copy.replaceState(original);
+            } else {
+                copy.replaceState(mutable ? codec.decodeState(codec.encodeState(original, bytesMax)) : original);
+            }
             return new DryRunCopy(copy, mutable, null);
         } catch (Exception | StackOverflowError | AssertionError | LinkageError failure) {
             return new DryRunCopy(null, true, failure);

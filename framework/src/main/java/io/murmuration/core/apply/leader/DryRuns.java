@@ -111,7 +111,7 @@ final class DryRuns {
                     ? disk
                     : new IllegalStateException(
                             "The leader of group " + blueprint.group()
-                                    + " cannot copy its state. Make the state's wrappers immutable.",
+                                    + " cannot copy its state. Check its entity store.",
                             result.failure);
         }
         AppliedState<?> state = result.state;
