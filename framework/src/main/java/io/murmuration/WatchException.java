@@ -14,8 +14,9 @@ public abstract sealed class WatchException extends MurmurationException {
     }
 
     /**
-     * This node does not have the stream's next index. Either the index is older than the retained history, or the node
-     * installed a snapshot instead of applying that entry. Read the state, and watch from the index after it.
+     * This node does not have the stream's next index. The index is older than the retained history, the node installed
+     * a snapshot instead of applying that entry, or its release cannot decode that command. Read the state, and watch
+     * from the index after it.
      *
      * @since 0.1.0
      */

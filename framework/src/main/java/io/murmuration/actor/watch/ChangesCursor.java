@@ -65,7 +65,24 @@ final class ChangesCursor implements WatchStage.Cursor, Watcher {
             stream.deliver(changes.changes());
         } else if (told instanceof Told.Forgotten forgotten) {
             stream.fail(inRange && forgotten.folded() ? slow(forgotten) : compacted(forgotten));
+        } else if (told instanceof Told.Undecodable command) {
+            stream.fail(undecodable(command));
         }
+    }
+
+    private WatchException undecodable(Told.Undecodable command) {
+        return new WatchException.Compacted(
+                String.format(
+                        Locale.ROOT,
+                        "Group %s cannot be watched at index %,d on this node, whose release cannot decode that"
+                                + " command: %s. Its result is applied. Watch from index %,d to skip it, or read the"
+                                + " state and watch from the next index.",
+                        group,
+                        command.index(),
+                        command.why(),
+                        command.index() + 1),
+                cursor,
+                command.index() + 1);
     }
 
     private WatchException slow(Told.Forgotten forgotten) {

@@ -14,7 +14,8 @@ public sealed interface Question {
     record Position(Watcher watcher, long number) implements Question {}
 
     /**
-     * Requests the commands applied from an index on. Answered by {@link Told.Changes} or {@link Told.Forgotten}.
+     * Requests the commands applied from an index on. Answered by {@link Told.Changes}, {@link Told.Forgotten} or
+     * {@link Told.Undecodable}.
      *
      * @param from the first index that is wanted
      */

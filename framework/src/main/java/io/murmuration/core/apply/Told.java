@@ -27,6 +27,9 @@ public sealed interface Told {
      */
     record Forgotten(long from, long oldest, boolean folded) implements Told {}
 
+    /** This release cannot decode the next command, whose logged result it has applied. */
+    record Undecodable(long index, String why) implements Told {}
+
     /**
      * The latest state.
      *

@@ -255,6 +255,7 @@ final class WatchHistory {
      * @param from at least {@link #oldest}
      * @param bytesEnough the size at which the batch is complete
      * @return the next commands in order; empty if none has been applied yet
+     * @throws Codec.CodecException if this release cannot decode the first one
      */
     List<Changed> from(long from, int countMax, long bytesEnough) {
         int place = placeOf(from);
@@ -264,9 +265,8 @@ final class WatchHistory {
             try {
                 batch.add(at(place));
             } catch (Codec.CodecException ofAnotherRelease) {
-                // Its result was logged, so this release need not know it. The history then begins after it.
-                for (int left = batch.isEmpty() ? place : -1; left >= 0; left--) {
-                    drop();
+                if (batch.isEmpty()) {
+                    throw ofAnotherRelease;
                 }
                 break;
             }
@@ -274,6 +274,11 @@ final class WatchHistory {
             place++;
         }
         return batch;
+    }
+
+    /** The index of the first command from an index on, which must exist. */
+    long firstFrom(long index) {
+        return indexAt(placeOf(index));
     }
 
     /** The first position with at least this index; {@link #count} if there is none. */

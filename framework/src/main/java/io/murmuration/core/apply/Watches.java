@@ -1,5 +1,6 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.model.Codec;
 import io.murmuration.machine.Changed;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -119,9 +120,11 @@ public final class Watches {
         if (from < history.oldest()) {
             return new Told.Forgotten(from, history.oldest(), history.folded(from));
         }
-        List<Changed> batch = history.from(from, BATCH_MAX, BATCH_BYTES);
-        if (from < history.oldest()) {
-            return changes(from);
+        List<Changed> batch;
+        try {
+            batch = history.from(from, BATCH_MAX, BATCH_BYTES);
+        } catch (Codec.CodecException ofAnotherRelease) {
+            return new Told.Undecodable(history.firstFrom(from), FoldFailed.describe(ofAnotherRelease));
         }
         return batch.isEmpty()
                 ? null

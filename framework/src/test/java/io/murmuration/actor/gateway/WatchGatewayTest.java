@@ -221,7 +221,16 @@ class WatchGatewayTest {
                 .hasMessageContaining("restored that index from a snapshot");
     }
 
-    private Throwable endAfter(List<Changed> before, Told.Forgotten end) {
+    @Test
+    void aCommandThatCannotBeDecodedIsNotBlamedOnTheSubscriber() {
+        assertThat(endAfter(List.of(at(5)), new Told.Undecodable(7, "Old is unknown")))
+                .hasMessageContaining("cannot decode that command: Old is unknown.")
+                .isInstanceOfSatisfying(
+                        WatchException.Compacted.class,
+                        end -> assertThat(List.of(end.next(), end.oldest())).containsExactly(6L, 8L));
+    }
+
+    private Throwable endAfter(List<Changed> before, Told end) {
         SinkQueueWithCancel<Changed> queue = run(fixture.replica.watch(5));
         Question question = asked(Question.Changes.class);
         for (Changed each : before) {

@@ -207,7 +207,7 @@ final class LoggedResultsTest {
 
     @Test
     void aWatcherIsToldWhereToContinueAfterACommandThatThisReleaseCannotDecode() {
-        leader.run("a", "add 1");
+        leader.run("a", "add 1", "add 2");
         Payload.Proposed asked = (Payload.Proposed) last().original();
         Encoded retired = new Encoded(
                 asked.command().serializer(),
@@ -222,8 +222,17 @@ final class LoggedResultsTest {
         List<Told> told = new ArrayList<>();
 
         follower.tell(new MachineMessage.Watch(new Question.Changes((number, each) -> told.add(each), 0, index)));
+        follower.tell(new MachineMessage.Watch(new Question.Changes((number, each) -> told.add(each), 0, 1)));
 
-        assertThat(told).containsExactly(new Told.Forgotten(index, index + 1, true));
+        assertThat(told.get(0)).isInstanceOfSatisfying(Told.Undecodable.class, command -> {
+            assertThat(command.index()).isEqualTo(index);
+            assertThat(command.why()).contains("com.example.Retired");
+        });
+        assertThat(told.get(1))
+                .as("a watcher that is further behind")
+                .isInstanceOfSatisfying(
+                        Told.Changes.class,
+                        earlier -> assertThat(earlier.changes()).hasSize(1));
     }
 
     @Test
