@@ -130,7 +130,7 @@ final class HostileValuesTest {
             return kit;
         }
 
-        /** An exception fails only its query, but an {@code OutOfMemoryError} ends the process. */
+        /** An exception fails only its query, but an {@code OutOfMemoryError} can also hit other threads. */
         private void ask(StateMachineTestKit<S> kit, List<Query<?>> asked) {
             S state = kit.whenTimePasses(Duration.ZERO).state();
             for (Query<?> query : asked) {

@@ -63,10 +63,7 @@ final class PendingRead {
         handedOver = activity;
     }
 
-    /**
-     * Runs the read, on the Machine's thread. If the function throws, only its caller fails, except that an
-     * {@link OutOfMemoryError} is also rethrown.
-     */
+    /** Runs the read, on the Machine's thread. If the function throws, only its caller fails. */
     void carryOut(ReadContext context, CompletionDispatcher completions, GatewayPort port) {
         running = true;
         try {
@@ -78,9 +75,6 @@ final class PendingRead {
                 throw disk; // the replica stops, and the read is repeated like any other that it has not answered
             }
             completions.decided(outcome(), caller -> caller.fail(failure));
-            if (failure instanceof OutOfMemoryError fatal) {
-                throw fatal;
-            }
         }
     }
 

@@ -68,7 +68,7 @@ public final class QueryEvaluator {
                     : machine.answer(context.state(), query);
         } catch (TableFailed disk) {
             throw disk;
-        } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
+        } catch (Exception | StackOverflowError | OutOfMemoryError | AssertionError | LinkageError thrown) {
             long index = context.index();
             String name = RequestSubmitter.name(SealedTypes.classOf(query));
             LOG.debug("[{} machine] a query failed query={} index={}", group, name, index, thrown);

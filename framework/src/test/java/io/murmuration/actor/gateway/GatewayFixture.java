@@ -89,6 +89,9 @@ public final class GatewayFixture {
             .fold(Step.class, (sum, step) -> step.from(sum))
             .answering(Sum.class, (sum, asked) -> sum + asked.plus())
             .answering(Over.class, (sum, asked) -> {
+                if (asked.what().equals("the heap")) {
+                    throw new OutOfMemoryError("Java heap space");
+                }
                 throw new IllegalStateException(asked.what());
             })
             .covering(Change.class, Asked.class);

@@ -5,6 +5,7 @@ import static io.murmuration.actor.gateway.GatewayFixture.result;
 import static io.murmuration.actor.gateway.GatewayFixture.stateAt;
 import static io.murmuration.actor.gateway.GatewayFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.murmuration.NotAppliedException;
 import io.murmuration.ReplicaRole;
@@ -83,6 +84,18 @@ class GatewayQueryTest {
                 .isInstanceOf(NotAppliedException.QueryFailed.class)
                 .hasMessageContaining("java.lang.IllegalStateException: the limit")
                 .hasMessageContaining("index 17");
+    }
+
+    @Test
+    void aQueryThatAsksForTooMuchMemoryFailsOnlyItsCaller() {
+        fixture.up();
+        CompletionStage<Long> over = fixture.replica.query(new Over("the heap"), TEN);
+
+        assertThatCode(() -> read(40L, 17)).doesNotThrowAnyException();
+
+        assertThat(failure(over))
+                .isInstanceOf(NotAppliedException.QueryFailed.class)
+                .hasMessageContaining("OutOfMemoryError");
     }
 
     @Test
