@@ -27,7 +27,7 @@ final class CommandAdmission {
     /** Judges a new command, which would follow this many pending ones. */
     boolean refuses(Request request, int pending, long now) {
         long waitMax = request.deadline() - now - shedder.needed(0, request.timeout());
-        return holdsBack && !request.essential() && shedder.refuses(pending, waitMax, request.timeout(), now);
+        return !request.essential() && shedder.refuses(holdsBack ? pending : 0, waitMax, request.timeout(), now);
     }
 
     /** Judges a command that is about to be sent behind this many others. */

@@ -77,6 +77,7 @@ public final class LoadShedder {
     public boolean refuses(long ahead, long waitMax, long timeout, long overloadWaitMax, long now) {
         long wait = ahead * interval(now);
         if (wait <= 0) {
+            admittedLast = true;
             return false;
         }
         if (timeout / 2 >= missedTimeout(now)) {
@@ -89,8 +90,7 @@ public final class LoadShedder {
         boolean refused = wait > Math.min(Math.min(waitMax, overloadWaitMax), timeout / OVERLOAD_PARTS);
         if (timeout >= missed / 2) {
             // Refusals alone do not prolong it: callers with longer timeouts may keep the queue long for ever.
-            long until = now + Math.max(2 * unit, 4 * periodLength);
-            overloadedUntil = refused && admittedLast && until - overloadedUntil > 0 ? until : overloadedUntil;
+            overloadedUntil = refused && admittedLast ? now + missed : overloadedUntil;
             admittedLast = !refused;
         }
         return refused;
