@@ -24,9 +24,14 @@ import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -127,6 +132,36 @@ class EntitiesTest {
 
     private Wire.Reply stock(String shelf, String... headers) throws IOException {
         return post(server.port(), "/stock", "{\"shelf\":\"" + shelf + "\",\"items\":1}", headers);
+    }
+
+    @Test
+    void logsTheAuthenticatedCallerWithAndWithoutAKey() throws IOException {
+        List<String> callers = new ArrayList<>();
+        try (HttpServer guarded = TestNode.empty(isSharded() ? SHARDS : GROUP, "")
+                .bearerTokens(token -> Optional.of("user-" + token))
+                .command(Remove.class)
+                .bind()) {
+            for (String header : List.of("Accept: */*", "Idempotency-Key: \"quoted\"")) {
+                UUID token = UUID.randomUUID();
+                callers.add("user-" + token);
+                assertThat(post(
+                                        guarded.port(),
+                                        "/remove",
+                                        "{\"shelf\":\"none\"}",
+                                        header,
+                                        "Authorization: Bearer " + token)
+                                .status())
+                        .isEqualTo(204);
+            }
+        }
+
+        Path data = Path.of(TestNode.NODE.system().settings().config().getString("murmuration.data-dir"));
+        try (Stream<Path> files = Files.list(data.resolve("journal"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                callers.removeIf(Files.readString(file, StandardCharsets.ISO_8859_1)::contains);
+            }
+        }
+        assertThat(callers).as("the callers that the journal lacks").isEmpty();
     }
 
     @Test

@@ -93,6 +93,9 @@ final class DataMoveTest extends DataFiles {
             service = new FoldedService(APPLICATION, layout(count), random).restore(moved);
             assertThat(service.cells()).isEqualTo(cells);
             assertThat(timers(service)).isEqualTo(timers);
+            // A command's receiver depends on this index, so no later entry may get it.
+            service.shards.forEach(state -> assertThat(state.managed().effects.copy())
+                    .allMatch(effect -> effect.index() <= state.applied().index()));
             for (var paid : payments.entrySet()) {
                 assertThat(service.ask(service.shardOf(paid.getKey().purse()), paid.getValue(), paid.getKey()))
                         .isEqualTo(List.of(paid.getKey().cents()));
