@@ -4,50 +4,62 @@ import io.murmuration.core.model.ClientRpc.Proposal;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The binary format of a Gateway's commands. A {@link Source} precedes its command as a proposal of its own, with a
- * sequence number that no command has. A leader up to 0.4.0 refuses only that one, as an unknown type, and the Gateway
- * ignores the refusal. A Gateway therefore needs neither the group's feature level nor a second attempt.
+ * The binary format of a Gateway's commands. If any has a {@link Source}, the sources follow as one more proposal, with
+ * a sequence number that no command has. A leader up to 0.4.0 refuses only that one, as an unknown type, and the
+ * Gateway ignores the refusal. A Gateway therefore needs neither the group's feature level nor a second attempt.
  */
 final class ProposalFormat {
-    private static final long SOURCE = 0;
-    private static final Encoded NO_COMMAND = new Encoded(0, "", new byte[0]);
+    private static final long SOURCES = 0;
+
+    /** Such a leader prints this in its warning. */
+    private static final String MANIFEST = "metadata, harmless in an upgrade";
 
     private ProposalFormat() {}
 
     static void write(BinaryOutput out, List<Proposal> proposals) {
-        int count = 0;
+        boolean sourced = proposals.stream().anyMatch(each -> SourcedCommand.hasSource(each.command()));
+        out.number(proposals.size() + (sourced ? 1L : 0L));
         for (Proposal each : proposals) {
-            count += SourcedCommand.hasSource(each.command()) ? 2 : 1;
-        }
-        out.number(count);
-        for (Proposal each : proposals) {
-            Source source = SourcedCommand.sourceOf(each.command());
-            if (source != null) {
-                out.number(SOURCE);
-                ModelFormat.write(out, SourcedCommand.wrap(source, NO_COMMAND));
-            }
             out.number(each.sequence());
             ModelFormat.write(out, SourcedCommand.unwrap(each.command()));
+        }
+        if (sourced) {
+            ByteArrayOutputStream sources = new ByteArrayOutputStream();
+            for (Proposal each : proposals) {
+                Source source = SourcedCommand.sourceOf(each.command());
+                byte[] bytes = source == null ? new byte[0] : SourcedCommand.bytesOf(source);
+                sources.write(bytes.length >> Byte.SIZE);
+                sources.write(bytes.length);
+                sources.writeBytes(bytes);
+            }
+            out.number(SOURCES);
+            ModelFormat.write(out, new Encoded(SourcedCommand.SERIALIZER, MANIFEST, sources.toByteArray()));
         }
     }
 
     static List<Proposal> proposals(BinaryInput in) {
-        int count = in.elements();
-        List<Proposal> proposals = new ArrayList<>(count);
-        Source source = null;
-        for (int at = 0; at < count; at++) {
-            long sequence = in.number();
-            Encoded value = ModelFormat.encoded(in);
-            Source next = sequence == SOURCE ? SourcedCommand.sourceOf(value) : null;
-            if (next == null) {
-                proposals.add(new Proposal(sequence, SourcedCommand.wrap(source, value)));
-            }
-            source = next;
+        List<Proposal> all = in.list(from -> new Proposal(from.number(), ModelFormat.encoded(from)));
+        Proposal last = all.isEmpty() ? null : all.get(all.size() - 1);
+        if (last == null || last.sequence() != SOURCES || last.command().serializer() != SourcedCommand.SERIALIZER) {
+            return all;
         }
-        return proposals;
+        ByteBuffer sources = ByteBuffer.wrap(last.command().bytes());
+        List<Proposal> joined = new ArrayList<>(all.size());
+        for (Proposal each : all.subList(0, all.size() - 1)) {
+            int length = sources.remaining() < Short.BYTES ? -1 : sources.getShort();
+            if (length < 0 || length > sources.remaining()) {
+                throw new MalformedException("The sources of a message end before its commands do.");
+            }
+            byte[] source = new byte[length];
+            sources.get(source);
+            joined.add(length == 0 ? each : new Proposal(each.sequence(), SourcedCommand.join(source, each.command())));
+        }
+        return joined;
     }
 }

@@ -32,7 +32,7 @@ class CommandTrackerTest {
         driver.answer(
                 "n2",
                 new ClientRpc.Refused(
-                        sent.gatewayId(), sent.batch(), List.of(0L, 0L), ClientRpc.Refusal.UNKNOWN_TYPE, "n2", true));
+                        sent.gatewayId(), sent.batch(), List.of(0L), ClientRpc.Refusal.UNKNOWN_TYPE, "n2", true));
 
         assertThat(driver.take()).isEmpty();
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * source, the source, and the command.
  */
 public final class SourcedCommand {
-    private static final int SERIALIZER = -0x535243;
+    public static final int SERIALIZER = -0x535243;
     private static final int HEADER_BYTES = Integer.BYTES + Short.BYTES;
     private static final byte CALLER = 1;
     private static final byte DEPENDENCY = 2;
@@ -24,19 +24,20 @@ public final class SourcedCommand {
 
     /** Returns the command itself if it has no source. */
     public static Encoded wrap(@Nullable Source source, Encoded command) {
-        if (source == null) {
-            return command;
-        }
-        byte[] own = bytesOf(source);
-        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + own.length + command.bytes().length)
+        return source == null ? command : join(bytesOf(source), command);
+    }
+
+    /** The same for a result of {@link #bytesOf}. */
+    public static Encoded join(byte[] source, Encoded command) {
+        ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + source.length + command.bytes().length)
                 .putInt(command.serializer())
-                .putShort((short) own.length)
-                .put(own)
+                .putShort((short) source.length)
+                .put(source)
                 .put(command.bytes());
         return new Encoded(SERIALIZER, command.manifest(), bytes.array());
     }
 
-    private static byte[] bytesOf(Source source) {
+    public static byte[] bytesOf(Source source) {
         if (source instanceof Source.Dependency entry) {
             return ByteBuffer.allocate(DEPENDENCY_BYTES)
                     .put(DEPENDENCY)
