@@ -4,9 +4,21 @@ import io.murmuration.machine.Command;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
-/** Stands in for a sent command whose entry names the entry that has sent it. A group's own client takes it. */
+/**
+ * Stands in for a sent command whose entry names the entry that has sent it. A group's own client takes it.
+ *
+ * @param group the sender's id
+ * @param index that of the sending entry
+ * @param command what the receiver logs
+ */
 public record FromEntry<R>(UUID group, long index, Command<R> command) implements Command<FromEntry.Logged<R>> {
-    /** The command's reply, which must not be void, and the receiving entry. */
+    /**
+     * The command's outcome.
+     *
+     * @param group the receiver's id
+     * @param index that of the receiving entry
+     * @param reply must not be void
+     */
     public record Logged<R>(UUID group, long index, R reply) {}
 
     /** An effect handler that delivers commands in this way, so that each completion names the receiving entry. */
