@@ -24,6 +24,7 @@ ENV MALLOC_ARENA_MAX=2
 EXPOSE 8081 17355 7626
 
 # 60% suits a memory limit of 2 GiB or more. docs/operations/memory.md has the formula.
+# With -XX:+ExitOnOutOfMemoryError, one command that asks for too much memory would end each leader in turn.
 # The exec form makes the JVM process 1, so that SIGTERM shuts the node down gracefully.
-ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "-Dinventory.http.host=0.0.0.0", \
+ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-Dinventory.http.host=0.0.0.0", \
             "-jar", "/app/inventory.jar"]

@@ -124,4 +124,10 @@ final class DeployFilesTest {
 
         assertThat(GroupSettings.from(load(environment)).bootstrapsOnce()).isTrue();
     }
+
+    @Test
+    void theImageLetsAFoldThatRunsOutOfMemoryFailOnlyItsCommand() {
+        assertThat(dockerfile.substring(dockerfile.indexOf("ENTRYPOINT")) + manifest)
+                .doesNotContain("OnOutOfMemoryError");
+    }
 }
