@@ -366,6 +366,9 @@ public final class ServiceNode {
         }
         if (map.header().revision() > 0) {
             String awaited = Planning.awaited(map);
+            if (awaited == null && map.header().assigned() == 0) {
+                return "The service " + service + " is assigning its shards.";
+            }
             return awaited != null ? awaited : missingReplica(map, running);
         }
         return host && running.stream().allMatch(shard -> shard == PlacementMap.PLACEMENT)

@@ -21,6 +21,7 @@ final class StartCheck {
 
     private final long leaderlessNanos;
     private final Map<Integer, Replay> replays = new HashMap<>();
+    private final Map<Integer, Long> firstStops = new HashMap<>();
     private final Set<Integer> checked = new HashSet<>(Set.of(PlacementMap.PLACEMENT));
 
     private record Replay(long last, long since) {}
@@ -35,14 +36,24 @@ final class StartCheck {
 
     void note(int shard, Status status, long now) {
         ReplicaRole role = status.replicaRole();
-        if (role.participates()
-                ? hasReplayed(shard, status, now)
-                : role != ReplicaRole.RECOVERING && role != ReplicaRole.STALLED) {
+        if (role == ReplicaRole.STOPPED || role == ReplicaRole.RECOVERING) {
+            replays.remove(shard);
+        }
+        boolean done = switch (role) {
+            case RECOVERING, STALLED -> false;
+            // Only time tells whether it restarts, and then meets data that it refuses.
+            case STOPPED -> now - firstStops.computeIfAbsent(shard, first -> now) >= leaderlessNanos;
+            default -> !role.participates() || hasReplayed(shard, status, now);
+        };
+        if (done) {
             checked.add(shard);
         }
     }
 
     private boolean hasReplayed(int shard, Status status, long now) {
+        if (status.replicaRole().votes() && status.members().isEmpty()) {
+            return false; // Its log has stopped while it was being asked.
+        }
         Replay replay = replays.computeIfAbsent(shard, first -> new Replay(status.last(), now));
         if (isOverdue(shard, now)) {
             return status.applied() >= status.commit() || (replay.last() > 0 && status.applied() >= replay.last());
