@@ -31,7 +31,7 @@ metadata:
   name: inventory
 spec:
   maxUnavailable: 1
-  # Without a quorum no pod is ready, and none could be evicted.
+  # Without any quorum no pod is ready, and none could be evicted.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app: inventory}

@@ -54,8 +54,7 @@ public final class HealthRoutes implements ManagementRouteProvider {
                 && done.response().status().isFailure())) {
             return result;
         }
-        String cause =
-                ready.nodeProblem().orElse("A replica knows no leader or has a problem, or another check fails.");
+        String cause = ready.cause();
         String text = body.getData().utf8String() + "\n" + cause + " For details, run \"murmuration explain\".\n";
         HttpResponse response = done.response();
         return new RouteResult.Complete((org.apache.pekko.http.scaladsl.model.HttpResponse) response.withEntity(text));

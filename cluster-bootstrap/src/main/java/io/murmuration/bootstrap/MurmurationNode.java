@@ -124,6 +124,7 @@ public final class MurmurationNode implements AutoCloseable {
             ClassPathCheck.requireUsable();
             GroupSettings settings = GroupSettings.from(config);
             management = config.getBoolean("murmuration.bootstrap.management");
+            config.getBoolean(ReadyCheck.STRICT); // An invalid value would only fail each check.
             clientTimeout = ClientReaper.timeout(config);
             LOG.info("[{}] starting node members={}", settings.node(), settings.initialMembers());
             NodeConfig.unknownKeys(config)

@@ -22,6 +22,7 @@ final class RolloutCommandsTest {
     private final AtomicInteger rounds = new AtomicInteger();
 
     private volatile Consumer<ObjectNode> changeOnN3 = report -> {};
+    private volatile boolean followersAreCut;
     private HttpServer server;
 
     @BeforeEach
@@ -75,6 +76,14 @@ final class RolloutCommandsTest {
         assertThat(run("ok-to-stop n2").exits(1).out()).contains("n3 is stalled or not caught up");
     }
 
+    @Test
+    void okToStopHasTheNodesProbeTheirLinks() {
+        followersAreCut = true;
+
+        assertThat(run("ok-to-stop n1 --json").exits(1).json().findValuesAsText("reason"))
+                .containsExactly("not_connected");
+    }
+
     private static ObjectNode replica(ObjectNode report) {
         return (ObjectNode) report.at("/groups/0");
     }
@@ -108,6 +117,9 @@ final class RolloutCommandsTest {
                 .add("n1")
                 .add("n2")
                 .add("n3");
+        if (followersAreCut && "probe=true".equals(exchange.getRequestURI().getQuery())) {
+            report.putObject("reaches").putArray("g").add("n1");
+        }
         if (node.equals("n3")) {
             if (path.endsWith("/groups")) {
                 rounds.incrementAndGet();

@@ -128,11 +128,17 @@ final class ShardedServiceIT {
                 assertThat(nodes.run("n1", command + " --service sum").exits(2).err())
                         .contains("n1 does not run");
             }
-            String unready = get("n1", "/ready").body();
-            assertThat(unready).contains("knows no leader").doesNotContain("sums");
-            assertThat(nodes.follow("n1", unready, "explain").exits(1).out()).contains("sums-alone");
+            eventually(() -> assertThat(get("n1", "/ready").statusCode())
+                    .as("no node serves the other group")
+                    .isEqualTo(200));
 
             nodes.stop("n2");
+            eventually(() -> {
+                String unready = get("n1", "/ready").body();
+                assertThat(unready).contains("knows no leader").doesNotContain("sums");
+                assertThat(nodes.follow("n1", unready, "explain").exits(1).out())
+                        .contains("sums-alone");
+            });
             eventually(() -> assertThat(
                             nodes.run("n1", "status --service sums").exits(1).out())
                     .contains("sums-0-of-1/n1:"));

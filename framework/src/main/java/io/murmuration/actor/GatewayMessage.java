@@ -44,8 +44,14 @@ public interface GatewayMessage {
      *
      * @param stop why it has stopped, or null in any role but {@link ReplicaRole#STOPPED}
      * @param why the reason, as a sentence
+     * @param voters those that its journal names, or empty
      */
-    record ReplicaDown(ReplicaRole role, @Nullable StopReason stop, String why) implements GatewayMessage {
+    record ReplicaDown(ReplicaRole role, @Nullable StopReason stop, String why, List<String> voters)
+            implements GatewayMessage {
+        public ReplicaDown(ReplicaRole role, @Nullable StopReason stop, String why) {
+            this(role, stop, why, List.of());
+        }
+
         public ReplicaDown(ReplicaRole role, String why) {
             this(role, null, why);
         }

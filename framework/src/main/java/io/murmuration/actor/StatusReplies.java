@@ -289,6 +289,19 @@ public record StatusReplies(
         return log == null || isWithoutState() ? null : log.apart();
     }
 
+    /** Whether the replica is a caught-up member with a state. It may lack a leader, and its Machine may be busy. */
+    public boolean isIntact() {
+        boolean refills = machine == null
+                ? snapshots == null || snapshots.incoming() != null
+                : isWithoutState() || awaitsSnapshot();
+        return election != null
+                && log != null
+                && log.outside() == null
+                && log.apart() == null
+                && incompatible.isEmpty()
+                && !refills;
+    }
+
     private boolean awaitsSnapshot() {
         SnapshotsView.IncomingSnapshot incoming = snapshots == null ? null : snapshots.incoming();
         return incoming != null

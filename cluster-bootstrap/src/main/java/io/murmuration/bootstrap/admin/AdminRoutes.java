@@ -61,6 +61,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
     private final LocalNode node;
     private final SharedReport statuses;
     private final SharedReport explanations;
+    private final SharedReport probed;
     private final SharedReport others;
     private final SharedReport feeds;
     private final ClusterViews views;
@@ -75,6 +76,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
         this.node = new LocalNode(system);
         this.statuses = new SharedReport(() -> node.report(node::status));
         this.explanations = new SharedReport(node::explanations);
+        this.probed = new SharedReport(node::probedExplanations);
         this.others = new SharedReport(() -> OtherNodes.collect(system, node));
         this.feeds = new SharedReport(new Feeds(node)::list);
         this.views = ClusterViews.of(system);
@@ -126,7 +128,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
         String pattern = path.get(0) + (path.size() > 1 ? "/*" : "") + (action.isEmpty() ? "" : "/" + action);
         return switch (pattern) {
             case "groups" -> get(request, statuses::get);
-            case "explain" -> get(request, explanations::get);
+            case "explain" -> get(request, (asksForProbe(request) ? probed : explanations)::get);
             case "nodes" -> get(request, others::get);
             case "groups/*" -> get(request, () -> node.status(node.rules(), node.replica(subject)));
             case "groups/*/explain" -> get(request, () -> node.explain(node.rules(), node.replica(subject)));
@@ -164,6 +166,10 @@ public final class AdminRoutes implements ManagementRouteProvider {
                                 .start(action, body));
             }
         };
+    }
+
+    private static boolean asksForProbe(HttpRequest request) {
+        return request.getUri().query().getOrElse("probe", "").equals("true");
     }
 
     private CompletionStage<?> placement(String service) {

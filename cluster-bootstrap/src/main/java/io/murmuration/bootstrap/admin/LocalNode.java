@@ -8,6 +8,7 @@ import io.murmuration.actor.gateway.GatewayReplica;
 import io.murmuration.actor.node.QuarantineStatus;
 import io.murmuration.actor.replica.NodeTables;
 import io.murmuration.actor.replica.PrioritySuspension;
+import io.murmuration.bootstrap.admin.json.AdminJson;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupExplanation;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.GroupStatus;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Problem;
@@ -20,6 +21,7 @@ import io.murmuration.bootstrap.tls.TlsSettings;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -168,12 +170,27 @@ final class LocalNode {
         });
     }
 
+    /** Adds the voters that each replica reaches. The probes come first, so that the findings are fresh. */
+    CompletionStage<ObjectNode> probedExplanations() {
+        return ReplicaSurvey.all(Documents.map(replicas(), LocalNode::reached))
+                .thenCompose(all -> explanations().thenApply(report -> {
+                    ObjectNode json = AdminJson.tree(report);
+                    ObjectNode reaches = json.putObject("reaches");
+                    all.forEach(group -> group.getValue().forEach(reaches.putArray(group.getKey())::add));
+                    return json;
+                }));
+    }
+
+    private static CompletionStage<Map.Entry<String, Set<String>>> reached(Replica<?> replica) {
+        return ((GatewayReplica<?>) replica).reachableVoters().thenApply(voters -> Map.entry(replica.group(), voters));
+    }
+
     private static Problem finding(NodeTls.Warning warning) {
         return new Problem(
                 warning.expired() ? "CERTIFICATE_EXPIRED" : "CERTIFICATE_EXPIRING", null, warning.sentence());
     }
 
-    /** Why {@code /ready} fails although no replica reports a problem, or null. */
+    /** Why the node is unhealthy although no replica reports a problem, or null. */
     private @Nullable String problem(HealthRules rules) {
         Murmuration murmuration = murmuration();
         if (!murmuration.failed().isEmpty()) {

@@ -4,16 +4,16 @@ import io.murmuration.Explanation;
 import io.murmuration.Finding;
 import io.murmuration.ReplicaRole;
 import io.murmuration.Status;
-import io.murmuration.machine.internal.RefusalCause;
+import io.murmuration.actor.status.ReadyRule;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -22,20 +22,18 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * serve without their placement group, so neither may take a node out of its load balancer. Immutable.
  */
 public final class HealthRules {
-    /** The roles of a replica that works, but may find no quorum. */
-    private static final Set<ReplicaRole> LEADERLESS_ROLES = Set.of(
-            ReplicaRole.FOLLOWER,
-            ReplicaRole.PRE_CANDIDATE,
-            ReplicaRole.CANDIDATE,
-            ReplicaRole.LEARNER,
-            ReplicaRole.BOOTSTRAPPING,
-            ReplicaRole.WAITING);
 
     private final Map<String, LocalShards> services;
+    private final List<ReadyRule.Service> parts;
     private final Map<String, String> serviceByGroup = new HashMap<>();
 
     /** {@code services} has this node's part in each service, by name. */
     HealthRules(Map<String, LocalShards> services) {
+        this(services, List.of());
+    }
+
+    private HealthRules(Map<String, LocalShards> services, List<ReadyRule.Service> parts) {
+        this.parts = List.copyOf(parts);
         this.services = new TreeMap<>(services);
         services.forEach((name, local) -> local.groups().forEach(group -> serviceByGroup.put(group, name)));
         services.forEach((name, local) -> local.moving().forEach(group -> serviceByGroup.put(group, name)));
@@ -44,10 +42,20 @@ public final class HealthRules {
     /** The rules of this moment. Contacts no other node. */
     public static HealthRules of(ActorSystem<?> system) {
         Map<String, LocalShards> services = new HashMap<>();
+        List<ReadyRule.Service> parts = new ArrayList<>();
         for (ShardedService service : Sharding.get(system).services()) {
-            services.put(service.definition().name(), service.admin().local());
+            String name = service.definition().name();
+            LocalShards local = service.admin().local();
+            services.put(name, local);
+            parts.add(new ReadyRule.Service(
+                    name, service.definition().shards(), local.groups(), local.moving(), local.problem() != null));
         }
-        return new HealthRules(services);
+        return new HealthRules(services, parts);
+    }
+
+    /** This node's part in each service. */
+    public List<ReadyRule.Service> parts() {
+        return parts;
     }
 
     /** A rolling restart moves on once a node is ready, so by then its replicas must count toward their quorums. */
@@ -80,14 +88,9 @@ public final class HealthRules {
                 .isPresent();
     }
 
-    /** The rule of {@code /ready}. */
+    /** Whether the replica works or need not. A strict {@code /ready} requires it of all. */
     public boolean isHealthy(Status status) {
-        if (RefusalCause.of(status.problem()) == RefusalCause.INCOMPATIBLE_RELEASE) {
-            return false;
-        }
-        return participates(status)
-                || (isMoving(status.group()) && status.replicaRole() != ReplicaRole.STALLED)
-                || isPlacementWithoutQuorum(status);
+        return participates(status) || ReadyRule.isExcused(status, isMoving(status.group()), isPlacement(status));
     }
 
     /** Whether the replica has halted, and the placement no longer assigns it to this node. */
@@ -97,14 +100,13 @@ public final class HealthRules {
 
     /** Whether this is the replica of a placement group, and only lacks a leader. */
     public boolean isPlacementWithoutQuorum(Status status) {
-        boolean lostDisk =
-                status.replicaRole() == ReplicaRole.WAITING && status.members().contains(status.node());
-        return status.leader() == null
-                && !lostDisk
-                && LEADERLESS_ROLES.contains(status.replicaRole())
-                && serviceOf(status.group())
-                        .filter(service -> status.group().equals(service + "-placement"))
-                        .isPresent();
+        return isPlacement(status) && ReadyRule.lacksOnlyALeader(status);
+    }
+
+    private boolean isPlacement(Status status) {
+        return serviceOf(status.group())
+                .filter(service -> status.group().equals(service + "-placement"))
+                .isPresent();
     }
 
     /** Leaves out the findings that a move causes on the nodes involved, and on the group's leader. */

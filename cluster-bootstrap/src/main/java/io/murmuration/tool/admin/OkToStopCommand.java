@@ -165,7 +165,8 @@ public final class OkToStopCommand extends RemoteCommand {
     private Answer answer(NodeClient client) {
         try {
             ObjectNode statuses = statuses(client).json();
-            var explanations = report(client, GroupExplanation.class, statusTimeout());
+            var explanations =
+                    readReport(client, client.get("explain?probe=true", statusTimeout()), GroupExplanation.class);
             return new Answer(client, NodeReport.of(statuses, explanations.json()), null);
         } catch (CommandException failure) {
             return new Answer(client, null, failure);

@@ -155,6 +155,12 @@ public abstract class RemoteCommand implements Callable<Integer> {
         } else {
             json = node.get(explain ? "explain" : "groups", limit);
         }
+        return readReport(node, json, type);
+    }
+
+    /** Checks the form of a report and the names of its groups. */
+    protected static <G extends ReplicaHealth> Response<NodeHealth<G>> readReport(
+            NodeClient node, ObjectNode json, Class<G> type) {
         Response<NodeHealth<G>> report = node.read(json, NodeHealth.class, type);
         report.value().groups().forEach(each -> node.requireName(each.group()));
         return report;

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts from healthy groups in the admin API's JSON, and changes what each rule is about. */
@@ -30,6 +31,55 @@ final class StopRuleTest {
     private final Set<String> scanning = new HashSet<>();
     private int closed;
     private int unclear;
+
+    /** The nodes whose release probes its links. */
+    private final Set<String> probing = new HashSet<>();
+
+    /** The pairs that do not reach each other, as in "n2n3 n2n4". */
+    private String cuts = "";
+
+    @ParameterizedTest
+    @CsvSource({
+        "n2n3, true",
+        "n2n3 n2n4 n2n5, true",
+        "n2n3 n4n5, true", // a ring, in which each voter reaches a majority
+        "n3n4 n3n5 n4n5, false", // a star, whose center may have the shortest log
+        "n2n4 n2n5 n3n5, false", // a chain
+        "n2n4 n2n5 n3n4 n3n5, false"
+    })
+    void theLeaderOfFiveCanStopOnlyIfTheOthersAreSureToElectOne(String links, boolean allowed) {
+        group("g", "n1", "n2", "n3", "n4", "n5");
+        probing.addAll(nodes.keySet());
+        cuts = links;
+
+        assertThat(reasons("n1")).isEqualTo(allowed ? List.of() : List.of("g NOT_CONNECTED"));
+        assertThat(reasons("n2")).as("the leader stays").isEmpty();
+    }
+
+    @Test
+    void theLinksOfAnOlderReleaseCountAsWorking() {
+        group("g", "n1", "n2", "n3");
+        probing.addAll(List.of("n1", "n2"));
+        cuts = "n2n3";
+        assertThat(reasons("n1")).isEmpty();
+
+        probing.add("n3");
+        assertThat(blockers("n1").get(0).sentence()).contains("do not reach each other: n2 and n3.");
+    }
+
+    @Test
+    void bothHalvesOfAJointConfigurationMustStayConnected() {
+        group("g", "n1", "n2", "n3", "n4", "n5");
+        probing.addAll(nodes.keySet());
+        names(replica("n1"), "outgoing", "n1", "n2", "n3");
+        timesOut("n3");
+        finding(replica("n1"), "MEMBER_BEHIND", "n3");
+
+        cuts = "n1n4";
+        assertThat(reasons("n3")).isEmpty();
+        cuts = "n1n2";
+        assertThat(reasons("n3")).containsExactly("g NOT_CONNECTED");
+    }
 
     @Test
     void theNextNodeWaitsUntilTheRestartedOneHasScannedItsEntities() {
@@ -388,6 +438,12 @@ final class StopRuleTest {
         });
     }
 
+    private String[] reachedBy(String node) {
+        return probing.stream()
+                .filter(other -> !cuts.contains(node + other) && !cuts.contains(other + node))
+                .toArray(String[]::new);
+    }
+
     private void timesOut(String node) {
         nodes.remove(node);
         unclear++;
@@ -401,6 +457,9 @@ final class StopRuleTest {
                             .put("chainExpired", expired.contains(each.getKey()));
                     if (scanning.contains(each.getKey())) {
                         names(json, "scanning", "g");
+                    }
+                    if (probing.contains(each.getKey())) {
+                        names(json.putObject("reaches"), "g", reachedBy(each.getKey()));
                     }
                     json.putArray("groups").addAll(each.getValue().values());
                     return NodeReport.of(json, json);

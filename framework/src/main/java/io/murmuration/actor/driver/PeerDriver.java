@@ -33,6 +33,7 @@ final class PeerDriver implements PeerPort {
     private @Nullable HaltedReplica halted;
     private @Nullable LookupDriver lookup;
     private String reported = "";
+    private List<String> voters = List.of();
 
     PeerDriver(ReplicaId replica, GroupDriver.Settings settings, GroupDriver.Host host) {
         this.replica = replica;
@@ -47,6 +48,7 @@ final class PeerDriver implements PeerPort {
     }
 
     HaltedReplica prepareHalt(StartingPoint point, Halt halt) {
+        voters = point.recovered().members().votingNodes();
         return new HaltedReplica(replica.self(), point, halt, settings.electionTimeoutNanos(), this, host.nanos());
     }
 
@@ -137,7 +139,7 @@ final class PeerDriver implements PeerPort {
             ReplicaRole role = core.halt() instanceof Halt.Fork
                     ? ReplicaRole.FORKED
                     : core.halt() instanceof Halt.Superseded ? ReplicaRole.SUPERSEDED : ReplicaRole.DUPLICATE;
-            host.toGateway(new GatewayMessage.ReplicaDown(role, sentence));
+            host.toGateway(new GatewayMessage.ReplicaDown(role, null, sentence, voters));
         }
     }
 

@@ -571,7 +571,8 @@ public final class ReplicaLifecycle {
 
     private void stop(StopReason reason, String why) {
         host.replicaStopped(why);
-        actors().toGateway(new GatewayMessage.ReplicaDown(ReplicaRole.STOPPED, reason, why));
+        actors().toGateway(new GatewayMessage.ReplicaDown(
+                ReplicaRole.STOPPED, reason, why, run().members.votingNodes()));
         stopActors();
     }
 

@@ -139,6 +139,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     private final WaitDriver waits;
     private final AnswerWindow answers;
     private final IncompatibleReleases releases;
+    private final MemberProbes probes;
     /** Null on a node with a replica. */
     private final @Nullable UsageReporter usage;
 
@@ -192,6 +193,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         this.replies = new ResultTranslator(group, codec, port);
         this.toOtherGateway = (to, wire) -> host.send(Endpoint.GATEWAY, to, wire);
         this.releases = new IncompatibleReleases(node, settings.electionTimeout(), toOtherGateway);
+        this.probes = new MemberProbes(node, settings.electionTimeout(), host, releases);
         this.remoteQueries = evaluator == null
                 ? null
                 : new RemoteQueryHandler(
@@ -255,6 +257,8 @@ public final class GatewayDriver implements ClientDriver.Host {
             releases.report(report);
         } else if (message instanceof GatewayMessage.AskStatus ask) {
             onAskStatus(ask);
+        } else if (message instanceof MemberProbes.Request request) {
+            probes.start(request);
         } else if (message instanceof GatewayMessage.RequestSnapshot) {
             onRequestSnapshot();
         } else if (message instanceof MachineMessage.AskPending ask) {
@@ -394,6 +398,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     private void onMembersAre(GatewayMessage.MembersAre update) {
         verifier.observe(update);
         voters = update.members().votingNodes();
+        probes.votersAre(voters);
         driver.receive(update);
         passOnQueries();
         driver.updateTimer();
@@ -463,6 +468,10 @@ public final class GatewayDriver implements ClientDriver.Host {
     }
 
     private void onWire(Wire wire) {
+        // A client stays silent, because it cannot tell whether the group serves.
+        if (remoteQueries != null && probes.receive(wire)) {
+            return;
+        }
         if (releases.receive(wire, nanos()) || verifier.receive(wire) || purges.receive(wire)) {
             return;
         }
@@ -491,6 +500,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         replicaStarts++;
         verifier.replicaUp();
         releases.replicaUp(machine);
+        probes.replicaIs(machine);
         activity = machine;
         readQueue = new ReadQueue(group, settings.electionTimeout(), machine, port::nanos, resumption());
         lag.reset();
@@ -504,6 +514,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         replicaUp = false;
         replicaStopped(down.why());
         verifier.observe(down);
+        probes.replicaIs(null);
         releases.replicaDown(down.stop() == StopReason.DELETION);
         role = down.role();
         stop = down.stop();
@@ -615,6 +626,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     // ---- effects
 
     private void drive(GatewayMessage message) {
+        probes.observe(message);
         answered = 0;
         boolean forwarded = client.forwardsQueries();
         driver.receive(message);

@@ -21,6 +21,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.StatusReplies;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.status.Explainer;
+import io.murmuration.actor.status.ReplicaCheck;
 import io.murmuration.actor.status.ReplicaView;
 import io.murmuration.actor.watch.WatchStreams;
 import io.murmuration.core.apply.ManagedTables;
@@ -41,6 +42,7 @@ import io.murmuration.spi.CallObserver;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -73,6 +75,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     private final Codec codec;
     private final PendingPages pages;
     private final AtomicBoolean warnedOfSharing = new AtomicBoolean();
+    private volatile boolean readsLocally;
 
     public GatewayReplica(
             String group,
@@ -168,6 +171,7 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     }
 
     private <T> CompletionStage<T> observedRead(ReadHandler query, Duration timeout, boolean local) {
+        noteLocalRead();
         CallObserver observer = observer();
         return observer == null
                 ? read(query, timeout, local)
@@ -188,16 +192,19 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
 
     @Override
     public Source<Changed, NotUsed> watch() {
+        noteLocalRead();
         return streams.changes();
     }
 
     @Override
     public Source<Changed, NotUsed> watch(long fromIndex) {
+        noteLocalRead();
         return streams.changes(fromIndex);
     }
 
     @Override
     public Source<Indexed<S>, NotUsed> watchStates() {
+        noteLocalRead();
         return hasEntities ? Source.failed(UnreadableTable.refusal(group)) : streams.states();
     }
 
@@ -343,6 +350,27 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     /** Returns the status and explanation of one moment, with the details that the console shows. */
     public CompletionStage<ReplicaView> view() {
         return fromStatus(ReplicaView::of);
+    }
+
+    /** Checks the replica for {@code /ready}, normally within two seconds. Never fails. */
+    public CompletionStage<ReplicaCheck> check() {
+        return fromStatus(replies -> replies)
+                .thenCompose(replies -> submitter.stopped() != null || replies.gateway() == null
+                        ? CompletableFuture.completedFuture(ReplicaCheck.unanswered(replies.status()))
+                        : this.<ReplicaCheck>askGateway(answer -> new MemberProbes.Check(replies, readsLocally, answer))
+                                .exceptionally(stalled -> ReplicaCheck.unanswered(replies.status())));
+    }
+
+    /** Only the first read writes the field, because all callers' threads share it. */
+    private void noteLocalRead() {
+        if (!readsLocally) {
+            readsLocally = true;
+        }
+    }
+
+    /** Finds the other voters that answer this node, within two seconds. Those before 0.5.0 never do. */
+    public CompletionStage<Set<String>> reachableVoters() {
+        return askGateway(MemberProbes.Reach::new).exceptionally(stalled -> Set.of());
     }
 
     /** Asks for the groups that this replica's group replaces. Fails if the Gateway has stopped or is stalled. */

@@ -10,11 +10,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link StopRule} needs of one node's statuses and explanations. Nodes of 0.2.0 supply all but the expiry.
+ * What {@link StopRule} needs of one node's statuses and explanations. Nodes of 0.2.0 supply most of it.
  *
  * @param chainExpired whether the node would refuse to start with its certificate chain
+ * @param reaches by group, the other voters that have answered the node; empty before 0.5.0
  */
-public record NodeReport(String node, boolean chainExpired, List<ReplicaReport> replicas, EntityCheck entities) {
+public record NodeReport(
+        String node,
+        boolean chainExpired,
+        List<ReplicaReport> replicas,
+        EntityCheck entities,
+        Map<String, List<String>> reaches) {
     /** The kinds of finding which say that the node they are about has not stored and applied the log. */
     private static final Set<String> BEHIND =
             Set.of("REPLICA_DOWN", "NOT_A_MEMBER", "STALLED", "NOT_APPLIED", "MEMBER_BEHIND", "FORKED", "OTHER_GROUP");
@@ -71,8 +77,13 @@ public record NodeReport(String node, boolean chainExpired, List<ReplicaReport> 
                 .map(status -> replica(
                         node, status, behind.getOrDefault(status.path("group").asText(), Set.of(node))))
                 .toList();
+        Map<String, List<String>> reaches = new HashMap<>();
+        explanations
+                .path("reaches")
+                .properties()
+                .forEach(group -> reaches.put(group.getKey(), texts(group.getValue())));
         return new NodeReport(
-                node, explanations.path("chainExpired").asBoolean(), replicas, EntityCheck.of(explanations));
+                node, explanations.path("chainExpired").asBoolean(), replicas, EntityCheck.of(explanations), reaches);
     }
 
     private static ReplicaReport replica(String node, JsonNode status, Set<String> behind) {

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node can stop: each of its groups must keep a caught-up majority without it, or get nothing from it
- * now. What the reports do not show counts against the stop. A pure function of one {@link Survey}.
+ * Decides whether a node can stop: each of its groups must keep a caught-up, connected majority without it, or get
+ * nothing from it now. What the reports do not show counts against the stop. A pure function of one {@link Survey}.
  */
 public final class StopRule {
 
@@ -45,6 +45,8 @@ public final class StopRule {
     /** The names are part of the JSON output. */
     public enum Reason {
         NO_MAJORITY,
+        /** Enough voters remain, but too few of them reach each other. */
+        NOT_CONNECTED,
         MEMBERS_CHANGING,
         /** The node's replica knows no leader. That ends with an election, or shows that the replica is not needed. */
         ELECTING,
@@ -282,7 +284,10 @@ public final class StopRule {
                     .toList();
             int needed = voters.size() / 2 + 1;
             if (others.size() - faults.size() >= needed) {
-                return null;
+                List<String> healthy = others.stream()
+                        .filter(voter -> fault(leading, voter) == null)
+                        .toList();
+                return keepsALeader(leading.node(), healthy, needed) ? null : notConnected(healthy);
             }
             return blocked(
                     Reason.NO_MAJORITY,
@@ -291,6 +296,51 @@ public final class StopRule {
                             + (others.size() < needed
                                     ? ". Grow it to three voters, or accept an outage."
                                     : ": " + list(faults) + "."));
+        }
+
+        /**
+         * One voter that reaches a majority is not enough for an election, because its log may be the shortest
+         * (§5.4.1). But if each of some voters reaches a majority among them, the one with the longest log wins.
+         */
+        private boolean keepsALeader(String current, List<String> healthy, int needed) {
+            if (!current.equals(node) && reached(current, healthy) >= needed) {
+                return true;
+            }
+            List<String> candidates = healthy.stream()
+                    .filter(voter -> reached(voter, healthy) >= needed)
+                    .toList();
+            return !candidates.isEmpty() && (candidates.equals(healthy) || keepsALeader(current, candidates, needed));
+        }
+
+        private long reached(String from, List<String> voters) {
+            return voters.stream().filter(voter -> isLinked(from, voter)).count();
+        }
+
+        /**
+         * One answer proves both directions. An older release neither asks nor answers, so its links count as working.
+         */
+        private boolean isLinked(String one, String other) {
+            List<String> ofOne =
+                    Objects.requireNonNull(reports.get(one)).reaches().get(group);
+            List<String> ofOther =
+                    Objects.requireNonNull(reports.get(other)).reaches().get(group);
+            return one.equals(other)
+                    || ofOne == null
+                    || ofOther == null
+                    || ofOne.contains(other)
+                    || ofOther.contains(one);
+        }
+
+        private Blocker notConnected(List<String> healthy) {
+            List<String> cuts = healthy.stream()
+                    .flatMap(one -> healthy.stream()
+                            .filter(other -> one.compareTo(other) < 0 && !isLinked(one, other))
+                            .map(other -> one + " and " + other))
+                    .toList();
+            return blocked(
+                    Reason.NOT_CONNECTED,
+                    "The remaining voters may be unable to elect a leader, because these do not reach each other: "
+                            + list(cuts) + ". Check the network between them in both directions.");
         }
 
         /** Why a voter does not count, or null. Both the voter and the leader must find it caught up. */
