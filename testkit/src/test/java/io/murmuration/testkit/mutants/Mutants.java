@@ -105,6 +105,7 @@ final class Mutants {
         all.addAll(RowMutants.leading());
         all.addAll(AvailabilityMutants.lastingFaults());
         all.addAll(AvailabilityMutants.plannedWork());
+        all.addAll(ReadinessMutants.all());
         return all;
     }
 }

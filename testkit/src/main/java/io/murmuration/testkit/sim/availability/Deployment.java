@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.availability;
 
+import io.murmuration.actor.status.ReadyRule;
 import io.murmuration.testkit.sim.engine.EngineGroup;
 import io.murmuration.testkit.sim.node.SimNode;
 import java.util.List;
@@ -19,6 +20,11 @@ public interface Deployment {
     /** Whether a running process has what it needs to take calls, apart from caught-up replicas. */
     default boolean isReady(int host) {
         return true;
+    }
+
+    /** The sharded services of a running process. */
+    default List<ReadyRule.Service> services(int host) {
+        return List.of();
     }
 
     /** Whether a replica is moving to or from its node. */

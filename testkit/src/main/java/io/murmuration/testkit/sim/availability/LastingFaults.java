@@ -51,6 +51,11 @@ final class LastingFaults extends SteadyRun {
         return true;
     }
 
+    @Override
+    void finish() {
+        new HealthChecker(engine, deployment, hosts).check();
+    }
+
     private void inject(Kind kind, int host) {
         if (kind == Kind.DEATH) {
             checker.stops(host);

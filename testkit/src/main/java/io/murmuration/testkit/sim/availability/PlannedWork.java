@@ -1,13 +1,10 @@
 package io.murmuration.testkit.sim.availability;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.actor.status.NodeReport;
 import io.murmuration.actor.status.StopRule;
 import io.murmuration.testkit.sim.Fault;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
-import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +14,7 @@ import java.util.stream.IntStream;
 
 /** Restarts one node after another, each as soon as the production {@link StopRule} allows it. Not thread-safe. */
 final class PlannedWork extends SteadyRun {
-    private static final JsonMapper JSON = new JsonMapper();
+
     private static final int DOWN_TIMEOUTS_MAX = 24;
     private static final int TRIES_MAX = 30;
 
@@ -107,37 +104,12 @@ final class PlannedWork extends SteadyRun {
     }
 
     private List<NodeReport> survey() {
-        List<Supplier<NodeReport>> reports =
-                IntStream.range(0, hosts).mapToObj(this::ask).toList();
+        List<Supplier<NodeReport>> reports = IntStream.range(0, hosts)
+                .mapToObj(host -> new ManagementPort(engine, deployment, host).report(false))
+                .toList();
         // A Machine replies when it has applied its current entries.
         engine.runUntil(
                 Math.max(engine.now() + FaultProfile.MILLI, engine.stalled().last()));
         return reports.stream().map(Supplier::get).toList();
-    }
-
-    /** Collects the documents of a node's management endpoint. */
-    private Supplier<NodeReport> ask(int host) {
-        ObjectNode statuses = JSON.createObjectNode().put("node", node(host).name());
-        ObjectNode explanations = JSON.createObjectNode();
-        for (SimNode replica : node(host).host().nodes()) {
-            if (replica.log() != null) {
-                boolean moving = deployment.isMoving(replica);
-                var unused = replica.api()
-                        .status()
-                        .thenAcceptBoth(
-                                replica.api().explain(),
-                                (status, explanation) -> engine.checked(() -> {
-                                    statuses.withArrayProperty("groups")
-                                            .add(JSON.<ObjectNode>valueToTree(status)
-                                                    .put("moving", moving));
-                                    explanations
-                                            .withArrayProperty("groups")
-                                            .addObject()
-                                            .put("group", status.group())
-                                            .set("findings", JSON.valueToTree(explanation.findings()));
-                                }));
-            }
-        }
-        return () -> NodeReport.of(statuses, explanations);
     }
 }

@@ -52,7 +52,11 @@ public abstract class SteadyRun {
             steps += step() ? 1 : 0;
             deployment.groups().forEach(group -> group.catchUp().check());
         } while (engine.now() < Math.max(time, LASTING_TIMEOUTS_MIN * timeout));
+        finish();
     }
+
+    /** Runs after the last step, while the faults still last. */
+    void finish() {}
 
     /** Advances the time, and returns whether it has done anything to the cluster. */
     abstract boolean step();

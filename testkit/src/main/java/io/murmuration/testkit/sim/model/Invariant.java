@@ -91,6 +91,10 @@ public enum Invariant {
     MEMORY_BOUNDED("A node's memory budget counts what its replicas hold, and they evict or refuse at its limits."),
     AVAILABLE("A caller that reaches a connected, caught-up majority is answered within 10 election timeouts."),
     NO_PLANNED_OUTAGE("Planned work delays no caller on a ready node by more than two election timeouts."),
+    READINESS("A node that serves is ready despite shared faults, but not while it is cut off or catching up."),
+
+    SAFE_STOP("ok-to-stop lets a leader stop only if another voter reaches a majority without it."),
+
     CATCH_UP_WASTE("Without loss, a replica is sent at most 1.5 times the bytes that it lacks."),
     EVENT_ONCE("A projection gets the state and then each later event exactly once, in order, or is told of the gap."),
     LAW("Every state satisfies the predicates passed to always(), and no assertion of a handler fails."),

@@ -1,6 +1,8 @@
 package io.murmuration.testkit.sim.shards;
 
+import io.murmuration.actor.status.ReadyRule;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.ShardAdmin;
 import io.murmuration.testkit.sim.availability.Deployment;
 import io.murmuration.testkit.sim.node.SimNode;
@@ -35,6 +37,17 @@ record ServiceDeployment(ServiceSimulation simulation, Operator operator) implem
     @Override
     public boolean isReady(int host) {
         return process(host).isReady();
+    }
+
+    @Override
+    public List<ReadyRule.Service> services(int host) {
+        LocalShards local = admin(host).local();
+        return List.of(new ReadyRule.Service(
+                simulation.service().name(),
+                simulation.service().shards(),
+                local.groups(),
+                local.moving(),
+                local.problem() != null));
     }
 
     @Override
