@@ -3,7 +3,6 @@ package io.murmuration.core.log;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.core.model.time.LoadShedder;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +62,7 @@ final class DeadlineCheck {
     void told(ClientRpc.Deadlines message, long now) {
         proposals.setDeadlines(message);
         if (message.missedTimeoutMillis() > 0) {
-            shedder.missed(TimeUnit.MILLISECONDS.toNanos(message.missedTimeoutMillis()), now);
+            shedder.missed(message.missedTimeoutMillis() * 1_000_000, now);
         }
     }
 

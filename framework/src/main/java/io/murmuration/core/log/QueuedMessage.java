@@ -1,7 +1,5 @@
 package io.murmuration.core.log;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.time.Deadline;
@@ -78,8 +76,7 @@ final class QueuedMessage {
                 deadlines.put(
                         sequence,
                         new DeadlineCheck.Due(
-                                askedAt + MILLISECONDS.toNanos(time.leftMillis()),
-                                MILLISECONDS.toNanos(time.timeoutMillis())));
+                                askedAt + time.leftMillis() * 1_000_000, time.timeoutMillis() * 1_000_000));
             }
         }
     }
