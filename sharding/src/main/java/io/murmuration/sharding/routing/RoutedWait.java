@@ -58,6 +58,13 @@ final class RoutedWait<R> {
                 result.complete(value);
             } else if (isTemporary(failure) && next <= ATTEMPTS_MAX && left.compareTo(Duration.ZERO) > 0) {
                 var unusedCancel = scheduler.schedule(PAUSE_NANOS, () -> attempt(left, next));
+            } else if (isTemporary(failure) && next <= ATTEMPTS_MAX) {
+                // No attempt fits any more, and Closed would tell the caller that the service has stopped.
+                var timedOut = new NotAppliedException.NoLeader(
+                        "The wait timed out while this node changed its route to the group. Retry. "
+                                + failure.getMessage());
+                var unusedCancel = scheduler.schedule(
+                        Math.max(0, left.toNanos() + PAUSE_NANOS), () -> result.completeExceptionally(timedOut));
             } else {
                 result.completeExceptionally(failure);
             }
