@@ -450,6 +450,13 @@ public final class Explainer {
 
     private void room(LogView log, LogView.Leading leading) {
         if (leading.refused() < 0 || leading.refused() >= REFUSED_TIMEOUTS * replies.timeoutNanos()) {
+            if (leading.refusedAsLate() >= 0 && leading.refusedAsLate() < REFUSED_TIMEOUTS * replies.timeoutNanos()) {
+                group(
+                        Kind.OVERLOADED,
+                        "This leader refused commands " + seconds(leading.refusedAsLate())
+                                + " ago, because it could not answer them within their timeouts."
+                                + " Reduce the load, make the folds faster, or check the disks.");
+            }
             return;
         }
         LogView.Room room = log.room();

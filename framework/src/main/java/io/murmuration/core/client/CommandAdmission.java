@@ -36,6 +36,7 @@ final class CommandAdmission {
         Request request = command.request;
         boolean late = command.sequence <= heldTo
                 && mayRefuse(command, 0)
+                && now - request.askedAt() > request.timeout() / 2
                 && flight.nanos() > 0
                 && shedder.interval(now) > 0
                 && request.deadline() - now < shedder.needed(expected, request.timeout());

@@ -17,6 +17,7 @@ final class DeadlineCheck {
     private final long unit;
 
     private long checkAt = Deadline.NEVER;
+    private long refusedAt = Deadline.NEVER;
     private int lastBatch;
 
     /** How many entries the current check has kept. */
@@ -71,14 +72,14 @@ final class DeadlineCheck {
     }
 
     /**
-     * Checks the queue if that is due, and returns whether a command was refused.
+     * Checks the queue if that is due.
      *
      * @param reserved how many entries are in a dry run, and must stay
      * @param latency the time from leaving the queue to being applied
      */
-    boolean wake(int reserved, long latency, long now) {
+    void wake(int reserved, long latency, long now) {
         if (!Deadline.due(checkAt, now)) {
-            return false;
+            return;
         }
         int before = proposals.size();
         if (proposals.waitedNanos(now) >= unit / 10) {
@@ -87,7 +88,12 @@ final class DeadlineCheck {
             proposals.askForDeadlines(state, unit / 2, now);
         }
         checkAt = proposals.isEmpty() ? Deadline.NEVER : Deadline.after(now, unit / 25);
-        return proposals.size() < before;
+        refusedAt = proposals.size() < before ? now : refusedAt;
+    }
+
+    /** The time since a command was last refused, or -1. */
+    long sinceRefusal(long now) {
+        return refusedAt == Deadline.NEVER ? -1 : now - refusedAt;
     }
 
     private boolean isLate(@Nullable Due due, long latency, long now) {

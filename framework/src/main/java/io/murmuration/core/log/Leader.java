@@ -408,9 +408,13 @@ final class Leader {
             if (!state.dryRuns() || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
                 append(takeBatch(replication.throttle().batchBytes(now), room, now), now);
             } else if (dryRun.isWaiting() || rollout.holdsBack()) {
+                if (proposals.size() > dryRun.reserved()) {
+                    deadlines.backlogged(now);
+                }
                 return;
             } else if (dryRun.addsResults()
                     && (isFull(0, now) || !state.limits().admitsResults())) {
+                deadlines.backlogged(now);
                 dryRun.postpone(state.settings().timeoutNanos(), now);
                 return;
             } else {
@@ -557,7 +561,7 @@ final class Leader {
     }
 
     void wake(long now) {
-        refusedAt = deadlines.wake(dryRun.reserved(), folds.latency(), now) ? now : refusedAt;
+        deadlines.wake(dryRun.reserved(), folds.latency(), now);
         replication.wake(now);
         flushThrottled(now);
         coordinator.wake(now);
@@ -614,6 +618,7 @@ final class Leader {
                 change(),
                 transfer.status(),
                 refusedAt == Deadline.NEVER ? -1 : now - refusedAt,
+                deadlines.sinceRefusal(now),
                 LogView.followers(replication, now),
                 activation.heldBackBy(now),
                 activation.versionHeldBackBy(now),

@@ -79,6 +79,7 @@ public record LogView(
      * @param change the membership change in progress and what it waits for, or null
      * @param transfer the progress of a leadership transfer, or null
      * @param refused the time since the last overload refusal, in nanoseconds; negative if there was none
+     * @param refusedAsLate the same for a command that would have been answered too late
      * @param holdingBack the members that do not allow the next feature level, or have not announced it
      * @param holdingVersionBack the members that do not allow a machine version that another member implements
      * @param compares whether the next feature level waits for a comparison of the members' states
@@ -90,6 +91,7 @@ public record LogView(
             @Nullable String change,
             @Nullable String transfer,
             long refused,
+            long refusedAsLate,
             List<FollowerView> followers,
             List<String> holdingBack,
             List<String> holdingVersionBack,

@@ -217,11 +217,12 @@ final class Proposals {
     void askForDeadlines(LogState state, long interval, long now) {
         Map<UUID, List<Long>> missing = new LinkedHashMap<>();
         for (QueuedMessage copy : queue) {
-            List<Long> sequences = copy.askedAt == Deadline.NEVER || now - copy.askedAt >= interval
+            List<Long> sequences = copy.askedAt == Deadline.NEVER || now - copy.askedLastAt >= interval
                     ? copy.withoutDeadline()
                     : List.of();
             if (!sequences.isEmpty()) {
-                copy.askedAt = now;
+                copy.askedAt = Deadline.earlier(copy.askedAt, now);
+                copy.askedLastAt = now;
                 missing.computeIfAbsent(copy.gatewayId, gatewayId -> new ArrayList<>())
                         .addAll(sequences);
             }

@@ -31,8 +31,10 @@ final class QueuedMessage {
     /** For each payload, the number of the message that it stands for; null until a retry replaces one. */
     private long @Nullable [] batches;
 
-    /** When its Gateway was last asked for the deadlines. */
+    /** When its Gateway was first asked for the deadlines. Any answer may belong to that question. */
     long askedAt = Deadline.NEVER;
+
+    long askedLastAt;
 
     /** The known deadlines, by sequence number. */
     private Map<Long, DeadlineCheck.Due> deadlines = Map.of();

@@ -73,6 +73,15 @@ final class CommandAdmissionTest {
     }
 
     @Test
+    void aBurstAfterLightTrafficIsAnswered() {
+        run(20, 1);
+        run(1, 50 * CAPACITY);
+        run(60, 0);
+
+        assertThat(answers).isEqualTo(20 + 50 * CAPACITY);
+    }
+
+    @Test
     void theEndOfTooLargeABurstIsNotSent() {
         run(1, 150 * CAPACITY);
         run(110, 0);

@@ -12,6 +12,9 @@ public final class LoadShedder {
     /** Under overload, a request may wait for its timeout divided by this. */
     private static final int OVERLOAD_PARTS = 4;
 
+    /** And for no longer than this, so that the attempts of other shards, which last 10 s, get their turn. */
+    private static final long OVERLOAD_WAIT_MAX = 4_000_000_000L;
+
     /** After this many timeouts the queue may grow again, in case that only its own refusals keep it overloaded. */
     private static final int OVERLOAD_TIMEOUTS_MAX = 12;
 
@@ -21,6 +24,7 @@ public final class LoadShedder {
     private long periodFrom;
     private long periodLength;
     private long served;
+    private long servedAt;
     private long waited;
 
     // Of the last two periods. The lower value counts, because one pause can spoil only one period.
@@ -46,6 +50,9 @@ public final class LoadShedder {
 
     /** Requests have left the queue, after this time in it. */
     public void served(int count, long waitedNanos, long now) {
+        // The time for which the queue was empty does not count.
+        periodFrom += Math.max(0, now - waitedNanos - servedAt);
+        servedAt = now;
         if (served > 0 && now - periodFrom >= unit / 5) {
             periodLength = now - periodFrom;
             intervalBefore = interval;
@@ -70,7 +77,7 @@ public final class LoadShedder {
      * @param waitMax how long it can wait for those
      */
     public boolean refuses(long ahead, long waitMax, long timeout, long now) {
-        return refuses(ahead, waitMax, timeout, Long.MAX_VALUE, now);
+        return refuses(ahead, waitMax, timeout, OVERLOAD_WAIT_MAX, now);
     }
 
     /** The same, for a request that may wait no longer than {@code overloadWaitMax} under overload. */
