@@ -50,7 +50,7 @@ final class UnreadableEntityIT {
             nodes.run("n3", "status --wait").exits(0);
 
             String refusal = nodes.run(ALL, "ok-to-stop n2").exits(1).out();
-            assertThat(refusal).contains("First roll n3 back");
+            assertThat(refusal).contains("First deploy the release that wrote them on n3");
             assertThat(nodes.follow(ALL, refusal, "explain").exits(1).out()).contains("not an address");
             assertFails(old.visit("c", "none"));
             servesAllButTheEntity(upgraded);

@@ -76,8 +76,9 @@ public record EntityCheck(
                     group,
                     Reason.UNREADABLE_ENTITIES,
                     "The release on " + node
-                            + " cannot read some entities; \"murmuration explain\" names them. First roll " + node
-                            + " back, or deploy a release on it that reads them. If its disk is at fault, repair it.");
+                            + " cannot read some entities; \"murmuration explain\" names them. First deploy the"
+                            + " release that wrote them on " + node
+                            + ", or another that reads them. If its disk is at fault, repair it.");
         }
         return scanning.contains(group)
                 ? new Blocker(

@@ -119,7 +119,7 @@ final class FailureOutcomesTest {
     private static String instructionFor(FailureCause cause) {
         return switch (cause) {
             case BACKLOG_FULL -> "emit other, send c, send c";
-            case KEYS_FULL, UPGRADE_PENDING, RELEASES_DIFFER -> "reply done";
+            case KEYS_FULL, UPGRADE_PENDING, RELEASES_DIFFER, UNREADABLE_ENTITY -> "reply done";
             case NO_MEMORY -> "fill text 3";
             case INDEX_NOT_READY -> "texts";
             case SENT_TOO_LARGE -> "send c > *5000";
@@ -149,6 +149,9 @@ final class FailureOutcomesTest {
                     && Lines.of(payload).contains(marker)) {
                 var other = new VoterTypes.Voter("n2", leader.application.codec.types(), Set.of(), true);
                 leader.voters = new VoterTypes(List.of(other), List.of(), false, true);
+            } else if (cause == FailureCause.UNREADABLE_ENTITY
+                    && Lines.of(payload).contains(marker)) {
+                leader.withhold("b");
             } else if (cause == FailureCause.UPGRADE_PENDING
                     && Lines.of(payload).contains(marker)) {
                 leader.beforeDryRun = any -> {};
@@ -217,6 +220,7 @@ final class FailureOutcomesTest {
                 leader.elect();
             }
             case NO_MEMORY -> leader.fillHeap(0);
+            case UNREADABLE_ENTITY -> leader.withhold();
             case RELEASES_DIFFER -> leader.voters = VoterTypes.EQUAL;
             case INDEX_NOT_READY -> leader.activate(FeatureLevel.LATEST, 1);
             default -> leader.application.removed = instructionFor(cause);
@@ -234,7 +238,9 @@ final class FailureOutcomesTest {
             leader.intervene(SystemCommand.Kind.RETRY_TIMERS, "");
             assertThat(leader.handlerCalls).as("calls of the handler").isEqualTo(handlerCalls);
         }
-        boolean isFinal = (outcome == RefusalOutcome.FAILED && cause != FailureCause.FOLD_FAILED)
+        boolean isFinal = (outcome == RefusalOutcome.FAILED
+                        && cause != FailureCause.FOLD_FAILED
+                        && cause != FailureCause.UNREADABLE_ENTITY)
                 || outcome == RefusalOutcome.REFUSED;
         assertThat(leader.valueOf("b")).as("times applied").isEqualTo(isFinal ? 0 : 1);
         assertThat(leader.replica.pending().timers()).isEmpty();

@@ -159,12 +159,29 @@ final class LoggedResultsTest {
     void aKeyStaysFreeWhileAMemberCannotReadItsEntity() {
         leader.withhold("a");
         leader.runOnce("add 1", "key");
-        assertThat(Lines.of(leader.lastReply)).contains("cannot be read by the release on n2");
+        assertThat(Lines.of(leader.lastReply))
+                .contains("cannot be read by the release on n2", "needs the release that wrote it")
+                .doesNotContain("threw", "Roll");
 
         leader.withhold();
         leader.runOnce("add 1", "key");
 
         assertThat(leader.valueOf("a")).isOne();
+    }
+
+    @Test
+    void aTimerFiresOnceItsEntityIsReadableAlthoughAnEarlierOneIsNot() {
+        leader.run("a", "timer t 100 > add 1");
+        leader.run("b", "timer t 200 > add 1");
+        leader.withhold("a", "b");
+        leader.pass(1_000);
+        assertThat(leader.valueOf("b")).isZero();
+
+        leader.withhold("a");
+        leader.pass(6_000);
+
+        assertThat(leader.valueOf("a")).isZero();
+        assertThat(leader.valueOf("b")).isOne();
     }
 
     @Test

@@ -103,8 +103,8 @@ public final class UnreadableKeys {
                 : String.format(
                         Locale.ROOT,
                         "This release cannot read stored entities (count %,d%s, first %s): %s%s Their commands"
-                                + " and queries fail. Stop the rollout. Roll this node back, or deploy a release"
-                                + " on it that reads them.",
+                                + " and queries fail. Deploy the release that wrote them on this node, or"
+                                + " another that reads them, before you restart other nodes.",
                         count,
                         ended ? "" : " so far",
                         String.join(", ", named),

@@ -152,9 +152,8 @@ final class Admission {
         if (thrown.getCause() instanceof IndexNotReady building && state.rules().keepsWork()) {
             return new Refusal(FailureCause.INDEX_NOT_READY, why, failure).awaiting(building.awaited());
         }
-        if (state.logsResults() && next.keyed() != null && failure.unreadableEntity() != null) {
-            // Another release ends the cause, so the key must not retain it.
-            return new Refusal(FailureCause.FOLD_FAILED, why, failure);
+        if (state.logsResults() && failure.unreadableEntity() != null) {
+            return WithheldEntities.refusalOf(thrown, next.entry().id().term());
         }
         if (Refusals.isOfInput(thrown)) {
             return new Refusal(FailureCause.INVALID_ROWS, why, failure);

@@ -28,7 +28,9 @@ public enum FailureCause {
     SENT_TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** This release cannot read a stored command or effect. The delivery of an effect fails before any dry run. */
     UNREADABLE(EXEMPT, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
-    /** An entity, a row or an event is too large, or cannot be read or stored. */
+    /** The leader or a voter cannot read an entity or row. The idempotency key stays free for another release. */
+    UNREADABLE_ENTITY(FAILED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
+    /** An entity, a row or an event is too large, or cannot be stored. Without logged results, also the above. */
     BAD_VALUE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** The fold uses too many rows, or an invalid row key, range or indexed value. */
     INVALID_ROWS(FAILED, SET_ASIDE, RETRIED, RETRIED, REFUSED, RETRIED),

@@ -66,7 +66,9 @@ record Refusal(
 
     private Payload aborted(Payload original, String text) {
         return new Payload.Aborted(
-                cause == FailureCause.FOLD_FAILED ? withoutKey(original) : original,
+                cause == FailureCause.FOLD_FAILED || cause == FailureCause.UNREADABLE_ENTITY
+                        ? withoutKey(original)
+                        : original,
                 new Reply.Aborted(
                         cause.isTemporary() ? Reply.Aborted.Cause.BACKLOG_FULL : Reply.Aborted.Cause.FOLD_THREW, text));
     }

@@ -11,7 +11,7 @@ final class RefusalLog {
 
     static void report(SpeculativeState.Decision decision, LevelRules rules, LeaderPort port) {
         Refusal refusal = decision.refusal();
-        if (rules.keepsWork() && refusal.cause().isTemporary()) {
+        if (rules.keepsWork() && (refusal.cause().isTemporary() || refusal.cause() == FailureCause.UNREADABLE_ENTITY)) {
             warnOfWait(decision, port);
             return;
         }

@@ -2,7 +2,7 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.entities.UnreadableEntity;
-import io.murmuration.core.model.Codec;
+import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Quorum;
@@ -23,7 +23,19 @@ import java.util.TreeMap;
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class WithheldEntities {
-    private record Report(Set<String> keys, long expiresAt) {}
+    private record Report(Set<String> keys, int hash, long expiresAt) {}
+
+    /** Another member, and not the leader, cannot read an entity. */
+    private static final class Withheld extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final String report;
+
+        Withheld(String problem, String report) {
+            super(problem, null, false, false);
+            this.report = report;
+        }
+    }
 
     private final Map<String, Report> reports = new TreeMap<>();
 
@@ -31,7 +43,8 @@ final class WithheldEntities {
         if (keys.isEmpty()) {
             reports.remove(node);
         } else {
-            reports.put(node, new Report(new HashSet<>(keys), Deadline.after(now, MachineRpc.CannotRead.VALID_NANOS)));
+            Set<String> all = new HashSet<>(keys);
+            reports.put(node, new Report(all, all.hashCode(), Deadline.after(now, MachineRpc.CannotRead.VALID_NANOS)));
         }
     }
 
@@ -80,8 +93,25 @@ final class WithheldEntities {
                 String problem = "The entity " + key + " cannot be read by the release on " + node + ".";
                 throw new EntityRefused(
                         problem + " Roll that node back, or deploy a release on it that reads the entity.",
-                        new UnreadableEntity(key, new Codec.CodecException(problem, null)));
+                        new UnreadableEntity(
+                                key,
+                                new Withheld(problem, "report " + Integer.toHexString(report.hash()) + " of " + node)));
             }
         });
+    }
+
+    /**
+     * Refuses a command whose fold has met an {@link UnreadableEntity}. Its timer's queue changes with the report or
+     * the leader. All timers are then tried again, so an entity that stays unreadable holds up no other.
+     */
+    static Refusal refusalOf(Throwable thrown, long term) {
+        Withheld withheld =
+                Objects.requireNonNull(thrown.getCause()).getCause() instanceof Withheld cause ? cause : null;
+        String why = withheld == null
+                ? thrown.getMessage() + " The leader needs the release that wrote it, or another that reads it."
+                : withheld.getMessage() + " That node needs the release that wrote it, or another that reads it.";
+        return new Refusal(FailureCause.UNREADABLE_ENTITY, ReplyLimits.truncated(why))
+                .awaiting("a release that reads their entities ("
+                        + (withheld == null ? "leader of term " + term : withheld.report) + ")");
     }
 }
