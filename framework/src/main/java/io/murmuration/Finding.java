@@ -130,7 +130,7 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          */
         UPGRADE_PENDING,
         /**
-         * This node's release cannot read a pending timer, a pending effect or a retained reply.
+         * This node's release cannot read a pending timer, a pending effect, or a retained reply or event.
          *
          * @since 0.3.0
          */

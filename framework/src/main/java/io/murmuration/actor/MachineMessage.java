@@ -140,7 +140,7 @@ public sealed interface MachineMessage
     record PermitDrops(boolean permitted, CompletableFuture<Boolean> answer) implements ForLeader, GatewayMessage {}
 
     /** From a background job: the stored values that this release cannot read. */
-    record Checked(UnreadableValues result) implements ForLeader {}
+    record Checked(long number, UnreadableValues result) implements ForLeader {}
 
     /**
      * From the gateway: asks for the timers and effects.

@@ -91,6 +91,19 @@ final class StopRuleTest {
     }
 
     @Test
+    void unreadableValuesHoldTheMembersThatCanReadThemAndExcuseNothingElse() {
+        group("g", "n1", "n2", "n3");
+        finding(replica("n2"), "UNREADABLE_VALUES", "n2");
+        finding(replica("n3"), "UNREADABLE_VALUES", "n3");
+        assertThat(reasons("n1")).containsOnly("g UNREADABLE_VALUES");
+        assertThat(reasons("n2")).isEmpty();
+
+        finding(replica("n1"), "UNREADABLE_ENTITIES", "n1");
+        assertThat(reasons("n1")).isEmpty();
+        assertThat(reasons("n2")).containsExactly("g UNREADABLE_ENTITIES");
+    }
+
+    @Test
     void unreadableEntitiesHoldTheMembersThatCanReadThem() {
         group("g", "n1", "n2", "n3");
         group("h", "n2", "n3", "n4");

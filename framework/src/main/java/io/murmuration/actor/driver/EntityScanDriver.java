@@ -39,7 +39,7 @@ final class EntityScanDriver {
     private final ReplicaHost host;
     private final EntityScans node;
     private final Executor background;
-    private final Runnable checkPendingValues;
+    private final ValueCheckDriver values;
     private final long startedMillis;
 
     private UnreadableKeys found = new UnreadableKeys(List.of());
@@ -68,13 +68,13 @@ final class EntityScanDriver {
             ReplicaHost host,
             EntityScans node,
             Executor background,
-            Runnable checkPendingValues) {
+            ValueCheckDriver values) {
         this.replica = replica;
         this.core = core;
         this.host = host;
         this.node = node;
         this.background = background;
-        this.checkPendingValues = checkPendingValues;
+        this.values = values;
         this.startedMillis = host.millis();
         core.appliedState().onResult(this::applied);
     }
@@ -135,7 +135,7 @@ final class EntityScanDriver {
     }
 
     private boolean needsRescan() {
-        return (replayed || (outdated && scan == null)) && !core.isReplaying();
+        return (replayed || (outdated && scan == null && !values.isRunning())) && !core.isReplaying();
     }
 
     /** A result from before this start may be of an earlier release, even if its description is the same. */
@@ -174,7 +174,7 @@ final class EntityScanDriver {
         start();
         previous = scan == null ? "" : known;
         rescanAt = Deadline.after(host.nanos(), pause);
-        checkPendingValues.run();
+        values.start();
     }
 
     void wake() {

@@ -26,7 +26,8 @@ public final class EntityScans {
     /** The keys that a replica could not read when a fold stopped it, and the members to report them to. */
     record Suspects(UUID group, List<String> keys, Members members) {}
 
-    private final Set<String> running = new TreeSet<>();
+    /** The number of scans, by group. */
+    private final Map<String, Integer> running = new HashMap<>();
 
     /** By the group's name, until its replica has restarted. */
     private final Map<String, Suspects> suspects = new HashMap<>();
@@ -46,16 +47,16 @@ public final class EntityScans {
     }
 
     synchronized void began(String group) {
-        running.add(group);
+        running.merge(group, 1, Integer::sum);
     }
 
     synchronized void ended(String group) {
-        running.remove(group);
+        running.computeIfPresent(group, (name, scans) -> scans == 1 ? null : scans - 1);
     }
 
     /** The groups whose scan has not ended, or whose suspects wait for one. */
     public synchronized List<String> running() {
-        Set<String> groups = new TreeSet<>(running);
+        Set<String> groups = new TreeSet<>(running.keySet());
         groups.addAll(suspects.keySet());
         return List.copyOf(groups);
     }

@@ -27,7 +27,6 @@ import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.apply.leader.LeaderCounts;
-import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.apply.schema.SchemaFinding;
 import io.murmuration.core.model.ClientRpc;
@@ -55,6 +54,7 @@ public final class MachineDriver implements Port {
     private final Executor prompt;
     private final LeaderTasksDriver leading;
     private final EntityScanDriver scan;
+    private final ValueCheckDriver values;
     private final ReplicaPurges purges;
     private final @Nullable FeedDriver feed;
     private final WakeTimer timer;
@@ -111,7 +111,8 @@ public final class MachineDriver implements Port {
                 : new StateHashSchedule(core, results, exchange, host, budget, background, () -> stopped);
         this.memory = new MachineMemory(core, budget, host, wake);
         this.leading = new LeaderTasksDriver(replica, core, host, timer, copying, effects, memory);
-        this.scan = new EntityScanDriver(replica, core, host, scans, background, this::checkPendingValues);
+        this.values = new ValueCheckDriver(replica.group(), core, host, scans, background);
+        this.scan = new EntityScanDriver(replica, core, host, scans, background, values);
         this.purges = new ReplicaPurges(replica, core, host, copying, scan::leaveOldFiles);
         FeedRows events = core.appliedState().feed();
         this.feed = events == null ? null : new FeedDriver(core, events, host, budget.scans(), copying);
@@ -139,10 +140,7 @@ public final class MachineDriver implements Port {
 
     private void checkPendingValues() {
         checkedRows = core.appliedState().managed().areRows();
-        Supplier<UnreadableValues> job = UnreadableValues.check(core, () -> stopped);
-        if (job != null) {
-            background.execute(() -> host.toMachine(new MachineMessage.Checked(job.get())));
-        }
+        values.start();
     }
 
     /** Handles one message. It throws if an entry cannot be folded, the state has diverged or its table has failed. */
@@ -186,7 +184,9 @@ public final class MachineDriver implements Port {
         busyNanos += folds || message instanceof MachineMessage.ForLeader ? host.nanos() - began : 0;
         if (message instanceof MachineMessage.Wake) {
             scan.wake();
+            values.wake();
         }
+        timer.ensure(values.wakeAt());
         timer.ensure(scan.wakeAt());
         if (shrinkage.isDue(core.appliedState().table(), host.nanos())) {
             perform(core.snapshotNow());
@@ -278,6 +278,7 @@ public final class MachineDriver implements Port {
         leading.stop();
         releaseScans();
         scan.stop();
+        values.stop();
         memory.leave();
     }
 
@@ -286,6 +287,8 @@ public final class MachineDriver implements Port {
             return core.committed(m.entries(), m.answering());
         } else if (message instanceof MachineMessage.Slice) {
             return core.slice();
+        } else if (message instanceof MachineMessage.Checked m) {
+            return values.completes(m) ? leading.receive(m) : List.of();
         } else if (message instanceof MachineMessage.ForLeader m) {
             return leading.receive(m);
         } else if (message instanceof MachineMessage.Read m) {

@@ -9,16 +9,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a rollout until the restarted nodes have shown that their release reads all entities. Nodes before 0.4.0 report
- * nothing.
+ * Holds a rollout until the restarted nodes have shown that their release reads all stored data. Nodes before 0.4.0
+ * report nothing.
  *
  * @param scanning the groups whose entities one node has not all decoded yet
  * @param unreadable the groups in which it has found some that it cannot decode
+ * @param values the groups with timers, effects, replies or events that it cannot decode
  * @param stalled the groups in which its disk or an actor is stalled
  * @param incompatible the groups whose stored data its release cannot use at all
  */
 public record EntityCheck(
-        List<String> scanning, List<String> unreadable, List<String> stalled, List<String> incompatible) {
+        List<String> scanning,
+        List<String> unreadable,
+        List<String> values,
+        List<String> stalled,
+        List<String> incompatible) {
     /** Reads the response of {@code /explain}. */
     static EntityCheck of(JsonNode explanations) {
         return new EntityCheck(
@@ -28,6 +33,7 @@ public record EntityCheck(
                         .map(JsonNode::asText)
                         .toList(),
                 groupsWith("UNREADABLE_ENTITIES", explanations),
+                groupsWith("UNREADABLE_VALUES", explanations),
                 groupsWith("STALLED", explanations),
                 groupsWith("INCOMPATIBLE_RELEASE", explanations));
     }
@@ -53,7 +59,8 @@ public record EntityCheck(
                 .filter(other -> !other.node().equals(own.node()))
                 .flatMap(other -> own.replicas().stream()
                         .filter(replica -> serves(own, replica) && hosts(other, replica.group()))
-                        .flatMap(replica -> Stream.ofNullable(other.entities().blocker(other.node(), replica.group()))))
+                        .flatMap(replica -> Stream.ofNullable(
+                                other.entities().blocker(other.node(), replica.group(), own.entities()))))
                 .toList();
     }
 
@@ -70,7 +77,7 @@ public record EntityCheck(
         return node.replicas().stream().anyMatch(replica -> replica.group().equals(group));
     }
 
-    private @Nullable Blocker blocker(String node, String group) {
+    private @Nullable Blocker blocker(String node, String group, EntityCheck own) {
         if (unreadable.contains(group)) {
             return new Blocker(
                     group,
@@ -80,11 +87,20 @@ public record EntityCheck(
                             + " release that wrote them on " + node
                             + ", or another that reads them. If its disk is at fault, repair it.");
         }
+        // Such values can stay for days, so they do not exempt a node from the other reasons.
+        if (values.contains(group) && own.values().isEmpty()) {
+            return new Blocker(
+                    group,
+                    Reason.UNREADABLE_VALUES,
+                    "The release on " + node
+                            + " cannot read some timers, effects, replies or events; \"murmuration explain\" says why."
+                            + " First deploy the release that wrote them on " + node + ", or another that reads them.");
+        }
         return scanning.contains(group)
                 ? new Blocker(
                         group,
                         Reason.SCANNING_ENTITIES,
-                        node + " is still checking that its release can read all entities. Wait until it has finished,"
+                        node + " is still checking that its release can read all its data. Wait until it has finished,"
                                 + " unless \"murmuration explain\" reports that its replica has failed.")
                 : null;
     }

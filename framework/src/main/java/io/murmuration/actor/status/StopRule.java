@@ -52,6 +52,7 @@ public final class StopRule {
         ELECTING,
         NO_ANSWER,
         UNREADABLE_ENTITIES,
+        UNREADABLE_VALUES,
         SCANNING_ENTITIES,
         INCOMPATIBLE_RELEASE,
         CERTIFICATE_EXPIRED

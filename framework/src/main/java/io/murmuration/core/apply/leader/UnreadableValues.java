@@ -6,6 +6,8 @@ import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.feed.EventScan;
+import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.apply.rows.ValueRows;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -14,6 +16,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCounters;
+import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.text.Printable;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.StateMachine;
@@ -24,13 +27,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timers, effects and retained replies of a state that this release cannot read. Nothing else decodes them until
- * they are needed, perhaps days after a rollout. The check is repeated after a replay, and after an unreadable result.
- * Not replicated, and not thread-safe.
+ * The timers, effects, retained replies and events of a state that this release cannot read. Nothing else decodes them
+ * until they are needed, perhaps days after a rollout. The check is repeated after a replay, and after an unreadable
+ * result. Not replicated, and not thread-safe.
  */
 public final class UnreadableValues {
     private static final int ERROR_CHARS_MAX = 500;
@@ -42,6 +46,7 @@ public final class UnreadableValues {
     private final UnreadableRows timerRows = new UnreadableRows();
     private final UnreadableRows effectRows = new UnreadableRows();
     private final UnreadableRows keyRows = new UnreadableRows();
+    private @Nullable EventScan events;
     private String example = "";
 
     /**
@@ -50,22 +55,24 @@ public final class UnreadableValues {
      * @param timers the timers that are not set aside
      * @param effects the effects, including sent commands
      * @param replies the replies of idempotency keys
+     * @param events the retained events
      * @param example the type of the first one that was found, and its error
      */
-    public record Counts(int timers, int effects, int replies, String example) {
+    public record Counts(int timers, int effects, int replies, long events, String example) {
         /** All values can be read. */
-        public static final Counts NONE = new Counts(0, 0, 0, "");
+        public static final Counts NONE = new Counts(0, 0, 0, 0, "");
 
         /** {@return the number of all} */
-        public int total() {
-            return timers + effects + replies;
+        public long total() {
+            return events + timers + effects + replies;
         }
 
         /** {@return the problem and its remedy} */
         public String sentence() {
             return "This release cannot read stored values (timers " + timers + ", effects " + effects
-                    + ", replies of idempotency keys " + replies + "), such as " + example
-                    + ". Stop the rollout. Roll back, or deploy a release that reads them. " + Remedy.command("timers")
+                    + ", replies of idempotency keys " + replies + ", events " + events + "), such as " + example
+                    + ". Deploy the release that wrote them on this node, or another that reads them, before you"
+                    + " restart other nodes. " + Remedy.command("timers")
                     + " and " + Remedy.command("effects") + " list the pending ones, and can discard them.";
         }
     }
@@ -74,14 +81,19 @@ public final class UnreadableValues {
         this.index = index;
     }
 
-    /** Returns a job that checks the Machine's values and may run on any thread, or null if there are none. */
+    /**
+     * Returns a job that checks the Machine's values and may run on any thread, or null if there are none. It leaves
+     * the events to {@link #nextSlice}.
+     */
     public static @Nullable Supplier<UnreadableValues> check(Machine<?> core, BooleanSupplier cancelled) {
         ManagedTables tables = core.appliedState().managed();
-        if (tables.isEmpty()) {
+        FeedRows feed = core.hasState() ? core.appliedState().feed() : null;
+        if (tables.isEmpty() && (feed == null || feed.count() == 0)) {
             return null;
         }
         ManagedState state = tables.copy();
         UnreadableValues found = new UnreadableValues(core.applied().index());
+        found.events = feed == null ? null : new EventScan(feed);
         Blueprint<?> blueprint = core.blueprint();
         RowCounters counters = state.rows();
         if (counters == null) {
@@ -93,6 +105,19 @@ public final class UnreadableValues {
             rows.forEach(row -> found.checkRow(row, blueprint.machine(), blueprint.codec()), cancelled);
             return found;
         };
+    }
+
+    /** Whether all events have been checked too. */
+    public boolean isComplete() {
+        return events == null || events.hasEnded();
+    }
+
+    /** Returns a job that checks events until its time is up. It must run once, on any thread. */
+    public Consumer<BooleanSupplier> nextSlice(Machine<?> core) {
+        EventScan scan = Objects.requireNonNull(events);
+        RowCursor rows = scan.open(Objects.requireNonNull(core.appliedState().table()));
+        Codec codec = core.blueprint().codec();
+        return timeIsUp -> scan.check(rows, event -> noted(event, whyNot(event, codec)), timeIsUp);
     }
 
     private void checkRow(Row row, StateMachine<?> machine, Codec codec) {
@@ -190,11 +215,12 @@ public final class UnreadableValues {
     }
 
     /** Counts those that the tables still hold. */
-    Counts in(AppliedState<?> state) {
+    public Counts in(AppliedState<?> state) {
+        long retained = events == null ? 0 : events.countIn(Objects.requireNonNull(state.feed()));
         ManagedTables tables = state.managed();
         RowTable table = state.table();
         if (table == null || !tables.areRows()) {
-            return listedIn(tables);
+            return listedIn(tables, retained);
         }
         if (tables.isEmpty()) {
             List.of(timers, effects, keys).forEach(List::clear);
@@ -205,10 +231,11 @@ public final class UnreadableValues {
                 Math.min(scheduled, timers.size() + timerRows.countIn(table)),
                 Math.min(tables.effects.count(), effects.size() + effectRows.countIn(table)),
                 Math.min(tables.keys.count(), keys.size() + keyRows.countIn(table)),
+                retained,
                 example);
     }
 
-    private Counts listedIn(ManagedTables tables) {
+    private Counts listedIn(ManagedTables tables, long retainedEvents) {
         timers.removeIf(timer -> {
             ManagedState.Timer current = tables.timers.get(timer.key());
             return current == null || !current.command().equals(timer.command());
@@ -223,7 +250,7 @@ public final class UnreadableValues {
                 .map(timer -> tables.timers.get(timer.key()))
                 .filter(timer -> timer != null && !(timer.hold() instanceof ManagedState.SetAside))
                 .count();
-        return new Counts((int) scheduled, effects.size(), keys.size(), example);
+        return new Counts((int) scheduled, effects.size(), keys.size(), retainedEvents, example);
     }
 
     @Override

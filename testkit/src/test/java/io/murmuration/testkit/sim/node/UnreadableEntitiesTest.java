@@ -26,6 +26,7 @@ import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.Sessions;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.leader.UnreadableValues;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
@@ -86,7 +87,7 @@ final class UnreadableEntitiesTest {
         }
     }
 
-    private final StateMachine<Entities<Value>> folds = Entities.startingFrom(new Value(0), Put.class, Put::key)
+    private StateMachine<Entities<Value>> folds = Entities.startingFrom(new Value(0), Put.class, Put::key)
             .on(
                     Put.class,
                     (value, put, meta) ->
@@ -111,6 +112,25 @@ final class UnreadableEntitiesTest {
 
         assertThat(follower.finding()).contains("(count 1, first \"k9999\")", "Release 1 cannot read");
         assertThat(followersNode.running()).isEmpty();
+    }
+
+    @Test
+    void anUnreadableEventIsReportedUntilItExpires() {
+        folds = Entities.startingFrom(new Value(0), Put.class, Put::key)
+                .publishing(Value.class, Duration.ofSeconds(1), 1 << 20)
+                .on(Put.class, (value, put, meta) -> Applied.of(value).publish(new Value(put.number())))
+                .build();
+        Member follower = follower(STRICT, image(5_000, "k4500"::equals));
+        pass(20);
+        assertThat(followersNode.running()).containsExactly("g");
+        pass(200);
+        assertThat(followersNode.running()).isEmpty();
+        assertThat(follower.values().sentence()).contains("events 1)", "Release 1 cannot read");
+
+        for (int index = 5_001; index < 5_010; index++) {
+            follower.commit(new Entry(new EntryId(index, 1), 5_000, new Payload.Tick()));
+        }
+        assertThat(follower.values().total()).isZero();
     }
 
     @Test
@@ -272,12 +292,7 @@ final class UnreadableEntitiesTest {
                 List.of(new Entry(log.get(0).id(), 1, new Payload.SchemaChanged(other)), log.get(1)), false));
         pass(200);
         assertThat(follower.finding()).contains("(count 1, first \"k0\")");
-        assertThat(((StatusPart.OfMachine) follower.driver.status())
-                        .managed()
-                        .blocked()
-                        .unreadable()
-                        .timers())
-                .isOne();
+        assertThat(follower.values().timers()).isOne();
 
         follower.driver.receive(new MachineMessage.Committed(List.of(deletion), false));
         pass(11_000);
@@ -400,6 +415,10 @@ final class UnreadableEntitiesTest {
         void stop() {
             driver.stop();
             running.remove(this);
+        }
+
+        UnreadableValues.Counts values() {
+            return ((StatusPart.OfMachine) driver.status()).managed().blocked().unreadable();
         }
 
         String finding() {
