@@ -8,8 +8,10 @@ import io.murmuration.core.apply.entities.EntityScan;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.UnreadableKeys;
 import io.murmuration.core.apply.leader.UnreadableValues;
+import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.table.Row;
@@ -244,6 +246,33 @@ final class EntityScanDriver {
         if (!keys.isEmpty() && members.featureLevel() >= FeatureLevel.CHECKED_REPLAY) {
             replica.sendToMachines(host, members, new MachineRpc.CannotRead(keys));
         }
+    }
+
+    /** Tells the leader whether this release can use the applied state, once that is known. */
+    void answer(String leader, MachineRpc.CheckRelease asked) {
+        if (!core.hasState() || core.isReplaying() || replayed) {
+            return;
+        }
+        String problem = problem();
+        if (!problem.isEmpty() || (scan == null && !values.isRunning())) {
+            host.send(
+                    Endpoint.LOG,
+                    leader,
+                    replica.wire(new LogRpc.ReleaseChecked(
+                            asked.term(), core.applied().index(), problem)));
+        }
+    }
+
+    private String problem() {
+        ReplicaSchema schema = core.appliedState().schema();
+        if (!found.isEmpty() || !found.sentence().isEmpty()) {
+            return "cannot read stored entities";
+        } else if (schema != null && !schema.unacceptedLosses().isEmpty()) {
+            return "would drop stored fields";
+        } else if (values.hasFoundAny()) {
+            return "cannot read stored timers, effects, replies or events";
+        }
+        return outdated ? "cannot read the results of recent commands" : "";
     }
 
     /** See {@link UnreadableKeys#sentence}. */

@@ -206,6 +206,11 @@ final class LogRouter implements Port {
     }
 
     @Override
+    public void askLearner(Effect.AskLearner effect) {
+        host.send(Endpoint.MACHINE, effect.node(), replica.wire(effect.message()));
+    }
+
+    @Override
     public void describe(Effect.Describe effect) {
         host.send(Endpoint.GROUP, effect.node(), replica.wire(effect.message()));
     }

@@ -358,6 +358,10 @@ public final class MachineDriver implements Port {
             leading.cannotRead(wire.from(), report.keys());
             return List.of();
         }
+        if (wire.body() instanceof MachineRpc.CheckRelease asked && replica.owns(wire)) {
+            scan.answer(wire.from().node(), asked);
+            return List.of();
+        }
         if (wire.body() instanceof MachineRpc.SchemaReport report && replica.owns(wire)) {
             leading.schemaReport(wire.from(), report);
             return List.of();

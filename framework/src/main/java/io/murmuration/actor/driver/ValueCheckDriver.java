@@ -104,4 +104,9 @@ final class ValueCheckDriver {
     boolean isRunning() {
         return running;
     }
+
+    /** Whether the check has found a value that is still stored. */
+    boolean hasFoundAny() {
+        return found != null && found.in(core.appliedState()).total() > 0;
+    }
 }

@@ -57,6 +57,15 @@ final class LogFormats {
                 Format.first("ax", Mismatched.class, LogFormats::write, LogFormats::mismatched),
                 Format.first("ao", Outdated.class, LogFormats::write, LogFormats::outdated),
                 Format.first("at", TypesKnown.class, LogFormats::write, LogFormats::typesKnown),
+                Format.first(
+                        "ak",
+                        LogRpc.ReleaseChecked.class,
+                        (out, checked) -> {
+                            out.number(checked.term());
+                            out.number(checked.sequence());
+                            out.text(checked.problem());
+                        },
+                        in -> new LogRpc.ReleaseChecked(in.number(), in.number(), in.text())),
                 Format.first("so", SnapshotOffer.class, LogFormats::write, LogFormats::offer),
                 Format.first("ad", Distrusted.class, LogFormats::write, LogFormats::distrusted),
                 Format.first("lq", LogRpc.ConfirmLevel.class, LogFormats::write, LogFormats::confirmLevel)
@@ -87,6 +96,11 @@ final class LogFormats {
                         MachineRpc.KeySpace.class,
                         (out, report) -> out.number(report.bytes()),
                         in -> new MachineRpc.KeySpace(in.number())),
+                Format.first(
+                        "mc",
+                        MachineRpc.CheckRelease.class,
+                        (out, asked) -> out.number(asked.term()),
+                        in -> new MachineRpc.CheckRelease(in.number())),
                 Format.first(
                         "md",
                         MachineRpc.Declares.class,

@@ -7,6 +7,7 @@ import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FoundingRpc;
 import io.murmuration.core.model.HandOverStep;
 import io.murmuration.core.model.LogRpc;
+import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.Peer;
@@ -420,6 +421,14 @@ public sealed interface Effect {
         @Override
         public void to(Port port) {
             port.notAppended(this);
+        }
+    }
+
+    /** A question for a learner's Machine. */
+    record AskLearner(String node, MachineRpc.CheckRelease message) implements Effect {
+        @Override
+        public void to(Port port) {
+            port.askLearner(this);
         }
     }
 }

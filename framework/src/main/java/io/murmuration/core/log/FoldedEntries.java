@@ -50,6 +50,11 @@ public final class FoldedEntries {
                 && members.featureLevel() < FeatureLevel.KEPT_WORK;
     }
 
+    /** Whether only the leader folds from now on. */
+    boolean logsResults() {
+        return entities && state.members().featureLevel() >= FeatureLevel.KEPT_WORK;
+    }
+
     /** Numbers the comparisons of all terms. */
     long nextComparison() {
         return ++comparisons;

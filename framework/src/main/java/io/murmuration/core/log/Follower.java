@@ -157,6 +157,8 @@ final class Follower {
         } else if (message instanceof Distrusted said
                 && said.incarnation().equals(state.self().incarnation())) {
             distrusted = said;
+        } else if (message instanceof LogRpc.ConfirmLevel asked && asked.asksTypes()) {
+            announce(from.node(), now);
         } else if (message instanceof LogRpc.ConfirmLevel asked) {
             Capabilities own = state.settings().capabilities();
             int version = asked.asksVersion() ? own.machineVersion() : 0;

@@ -67,6 +67,7 @@ final class Leader {
     private final LeadershipTransfer transfer;
     private final PeerTypeSupport versions;
     private final Rollout rollout;
+    private final PromotionGate promotion;
     private final SettingsCheck settings;
     private final Epoch epoch;
     private final long term;
@@ -115,6 +116,7 @@ final class Leader {
         this.versions = new PeerTypeSupport(state.settings());
         this.transfer = new LeadershipTransfer(state, replication, deduplicator, term);
         this.rollout = new Rollout(state, replication, transfer, versions, term, at.nanos());
+        this.promotion = new PromotionGate(state, replication, rollout, term, at.nanos());
         append(List.of(new Entry(new EntryId(noOp, term), at.millis(), new NoOp())), at.nanos());
         replication.probeAll(at.nanos());
         this.askAt = at.nanos();
@@ -128,6 +130,7 @@ final class Leader {
                 this::appendMembers,
                 transfer::toBest,
                 activation::versionOf,
+                promotion,
                 new EntryId(noOp, term),
                 at.nanos());
     }
@@ -407,7 +410,7 @@ final class Leader {
             folds.began(state.tail().lastIndex() + 1, now);
             if (!state.dryRuns() || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
                 append(takeBatch(replication.throttle().batchBytes(now), room, now), now);
-            } else if (dryRun.isWaiting() || rollout.holdsBack()) {
+            } else if (dryRun.isWaiting() || rollout.holdsBack() || promotion.holdsBack()) {
                 if (proposals.size() > dryRun.reserved()) {
                     deadlines.backlogged(now);
                 }
@@ -487,9 +490,13 @@ final class Leader {
             CapabilityAnnouncement announcement = CapabilityAnnouncement.parse(known.types());
             versions.onAnnouncement(from, announcement.names());
             rollout.announced(from, announcement);
+            promotion.announced(from, announcement);
             activation.gate().announced(from, known.sequence(), now);
             activation.announced(from, new Support(announcement.featureLevel(), announcement.machineVersion()), now);
             settings.announced(from, announcement.settings());
+        } else if (message instanceof LogRpc.ReleaseChecked checked) {
+            promotion.checked(from, checked);
+            coordinator.step(now);
         } else if (message instanceof LogRpc.LineageWanted) {
             replication.lineageWanted(from, now);
         } else if (message instanceof LogRpc.LevelConfirmed confirmed) {
@@ -566,6 +573,10 @@ final class Leader {
         flushThrottled(now);
         coordinator.wake(now);
         activation.step(now);
+        if (promotion.wake(now)) {
+            coordinator.step(now);
+            flush(now);
+        }
         boolean retries = rollout.wake(now);
         if (transfer.wake(now) || retries) {
             flush(now);
@@ -585,7 +596,7 @@ final class Leader {
 
     long wakeAt() {
         long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), coordinator.wakeAt()), transfer.wakeAt());
-        at = Deadline.earlier(at, rollout.wakeAt());
+        at = Deadline.earlier(at, Deadline.earlier(rollout.wakeAt(), promotion.wakeAt()));
         at = Deadline.earlier(at, deadlines.wakeAt());
         return Deadline.earlier(Deadline.earlier(at, dryRun.wakeAt()), activation.wakeAt());
     }
@@ -665,6 +676,7 @@ final class Leader {
 
         EntryId id = new EntryId(state.tail().lastIndex() + 1, term);
         append(List.of(new Entry(id, millisAt(now), new MembersSet(members))), now);
+        promotion.configurationChanged();
         replication.meet(now);
     }
 

@@ -42,6 +42,7 @@ final class MembershipCoordinator {
     private final Appender appender;
     private final LongConsumer transfer;
     private final Function<Peer, OptionalInt> versionOf;
+    private final PromotionGate promotion;
     private final long term;
     private final long noOp;
     private final AdminRequestDeduplicator deduplicator;
@@ -79,6 +80,7 @@ final class MembershipCoordinator {
             Appender appender,
             LongConsumer transfer,
             Function<Peer, OptionalInt> versionOf,
+            PromotionGate promotion,
             EntryId noOp,
             long now) {
         this.state = state;
@@ -86,6 +88,7 @@ final class MembershipCoordinator {
         this.appender = appender;
         this.transfer = transfer;
         this.versionOf = versionOf;
+        this.promotion = promotion;
         this.term = noOp.term();
         this.noOp = noOp.index();
         this.deduplicator = deduplicator;
@@ -258,7 +261,7 @@ final class MembershipCoordinator {
             settle(members, now);
         } else if (!members.learners().containsAll(newcomers)) {
             set(PendingMembershipChange.withLearners(members, newcomers), now);
-        } else if (mayDecide(current, target, newcomers, now)) {
+        } else if (mayDecide(current, target, newcomers, now) && promotion.admits(current, newcomers, now)) {
             boolean sameVoters = members.voters().equals(target.voters());
             List<Peer> outgoing = sameVoters ? List.of() : members.voters();
             set(target.then(target.voters(), outgoing, target.learners()).noting(waiters.orders()), now);

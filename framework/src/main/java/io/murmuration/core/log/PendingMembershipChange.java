@@ -33,6 +33,9 @@ final class PendingMembershipChange {
     @Nullable
     String failure;
 
+    /** The learners that the {@link PromotionGate} waits for. */
+    List<Peer> checking = List.of();
+
     private final LearnerCatchUp catchUp;
     private final long timeout;
     private final long beganAt;
@@ -208,6 +211,10 @@ final class PendingMembershipChange {
         if (!silent.isEmpty()) {
             return "Waiting for a majority of the new voters to answer; unreachable: "
                     + TargetConfiguration.list(silent) + ".";
+        }
+        if (!checking.isEmpty()) {
+            return "Waiting for " + TargetConfiguration.list(TargetConfiguration.names(checking))
+                    + " to check that the release there can read the group's data.";
         }
         List<String> learners = new ArrayList<>();
         for (Peer peer : met.values()) {

@@ -59,6 +59,8 @@ public interface Port {
     /** Sends to the GroupActor of a node that is not a member. */
     default void describe(Effect.Describe effect) {}
 
+    default void askLearner(Effect.AskLearner effect) {}
+
     /**
      * Stops the replica and erases its data.
      *

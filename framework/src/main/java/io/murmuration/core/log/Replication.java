@@ -61,9 +61,6 @@ final class Replication {
     /** Whether the group is quiescent. Idle followers then need no reminders, because Election notices restarts. */
     private boolean quiescent;
 
-    /** Whether commands wait for the {@link Rollout}, which may need an announcement that was lost. */
-    private boolean commandsHeld;
-
     Replication(LogState state, Epoch epoch, long now) {
         this.state = state;
         this.epoch = epoch;
@@ -439,15 +436,10 @@ final class Replication {
         return at;
     }
 
-    void commandsHeld(boolean held) {
-        commandsHeld = held;
-    }
-
     /** Followers announce what they allow only in response, so a pending activation needs reminders in any case. */
     private long reminderAt(Progress progress) {
-        boolean silent = quiescent
-                && !commandsHeld
-                && !Support.of(state.settings().capabilities()).raises(state.members());
+        boolean silent =
+                quiescent && !Support.of(state.settings().capabilities()).raises(state.members());
         return silent ? Deadline.NEVER : progress.reminderAt(REMINDER_TIMEOUTS * timeout());
     }
 

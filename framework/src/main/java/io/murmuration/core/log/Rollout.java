@@ -1,6 +1,7 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.HandOverStep;
+import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
@@ -40,6 +41,7 @@ final class Rollout {
     private List<Peer> yielding = List.of();
     private long heldSince = Deadline.NEVER;
     private long retryAt = Deadline.NEVER;
+    private long askAt;
     private int attempts;
 
     private record Release(String id, String yieldsTo, Set<String> names) {}
@@ -58,6 +60,7 @@ final class Rollout {
         this.term = term;
         this.timeout = state.settings().timeoutNanos();
         this.electedAt = now;
+        this.askAt = Deadline.after(now, timeout / 2);
         this.own = CapabilityAnnouncement.of(state.settings()).release();
     }
 
@@ -109,6 +112,11 @@ final class Rollout {
         if (heldSince != Deadline.NEVER && now - heldSince >= (HOLD_TIMEOUTS + PAUSE_TIMEOUTS) * timeout) {
             heldSince = Deadline.NEVER;
         }
+        boolean mayDefer = heldSince == Deadline.NEVER || now - heldSince < HOLD_TIMEOUTS * timeout;
+        if (Deadline.due(askAt, now) && state.folded().logsResults()) {
+            askAt = Deadline.after(now, timeout);
+            running.stream().filter(peer -> holdsUpCommands(peer, mayDefer)).forEach(this::askForTypes);
+        }
         return new VoterTypes(
                 running.stream()
                         .filter(peer -> !types.lackedBy(peer).isEmpty())
@@ -116,7 +124,17 @@ final class Rollout {
                         .toList(),
                 others.stream().filter(peer -> !running.contains(peer)).toList(),
                 !releases.keySet().containsAll(running),
-                heldSince == Deadline.NEVER || now - heldSince < HOLD_TIMEOUTS * timeout);
+                mayDefer);
+    }
+
+    /** Its announcement may have been lost, or be that of the release before its restart. */
+    private boolean holdsUpCommands(Peer voter, boolean mayDefer) {
+        return !releases.containsKey(voter)
+                || (!types.lackedBy(voter).isEmpty() && (!mayDefer || yielding.contains(voter)));
+    }
+
+    void askForTypes(Peer member) {
+        state.emit(new Effect.Send(member.node(), new LogRpc.ConfirmLevel(term, FeatureActivation.NO_ROUND)));
     }
 
     private boolean allRead(List<Peer> voters, long now) {
@@ -143,7 +161,6 @@ final class Rollout {
     /** The successors take turns, because Election refuses one that is shutting down or behind. */
     void deferred(List<String> successors, long now) {
         retryAt = Deadline.after(now, timeout / 10);
-        replication.commandsHeld(true);
         if (successors.isEmpty()) {
             return;
         }
@@ -169,7 +186,6 @@ final class Rollout {
     boolean wake(long now) {
         boolean due = Deadline.due(retryAt, now);
         retryAt = due ? Deadline.NEVER : retryAt;
-        replication.commandsHeld(holdsBack());
         return due;
     }
 }

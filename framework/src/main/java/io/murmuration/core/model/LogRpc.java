@@ -144,6 +144,14 @@ public sealed interface LogRpc extends Rpc {
         public ConfirmLevel(long term, long sequence) {
             this(term, sequence, false);
         }
+
+        /**
+         * Outside a round, a request without the version asks for {@link TypesKnown}. Needs
+         * {@link FeatureLevel#KEPT_WORK}.
+         */
+        public boolean asksTypes() {
+            return sequence == 0 && !asksVersion;
+        }
     }
 
     /**
@@ -240,4 +248,13 @@ public sealed interface LogRpc extends Rpc {
             return append.sequence();
         }
     }
+
+    /**
+     * From a learner's Machine: answers {@link MachineRpc.CheckRelease}, unless it is still scanning its data.
+     *
+     * @param term the leader's term
+     * @param sequence the index of the state that it describes
+     * @param problem what its release cannot do with that state, such as "cannot read stored entities", or empty
+     */
+    record ReleaseChecked(long term, long sequence, String problem) implements LogRpc {}
 }

@@ -40,6 +40,11 @@ public sealed interface MachineRpc extends Rpc {
     record KeySpace(long bytes) implements MachineRpc {}
 
     /**
+     * From the leader's Log: asks a learner for a {@link LogRpc.ReleaseChecked}. Needs {@link FeatureLevel#KEPT_WORK}.
+     */
+    record CheckRelease(long term) implements MachineRpc {}
+
+    /**
      * Names the tables and kinds of the sender's release. It expires unless it is repeated. Needs
      * {@link FeatureLevel#KEPT_WORK}.
      *

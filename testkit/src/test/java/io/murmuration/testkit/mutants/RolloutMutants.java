@@ -25,6 +25,9 @@ final class RolloutMutants {
                 Mutant.of("earlier form overwrites a newer one", SOURCE, "a rollback drops a field on all members")
                         .patch(GUARD, "Stream.of(replaced, ofTimer)", "Stream.of(ofTimer)")
                         .caughtByUnitTest(SCENARIOS + "aRollbackOverwritesANewerFormOnlyWithTheOverride"),
+                Mutant.of("learner votes on an earlier check", SOURCE, "a new voter cannot read the latest results")
+                        .patch("core/log/PromotionGate.java", "answer.sequence() >=", "Long.MAX_VALUE >=")
+                        .caughtByUnitTest(SCENARIOS + "aLearnersCheckDoesNotCoverLaterResults"),
                 Mutant.of("node forgets that it has given way", SOURCE, "the leadership moves back and forth")
                         .patch("core/log/Rollout.java", "state.yieldTo(release.id());", "")
                         .caughtByUnitTest(

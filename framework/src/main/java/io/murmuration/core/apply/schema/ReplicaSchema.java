@@ -311,7 +311,7 @@ public final class ReplicaSchema {
     }
 
     /** The stored forms whose values this release may not overwrite, because it could drop their fields. */
-    List<TypeFingerprint> protectedForms() {
+    public List<TypeFingerprint> unacceptedLosses() {
         return types().superseded().values().stream()
                 .filter(form -> !codec.mayDropFieldsOf(form.id()))
                 .toList();

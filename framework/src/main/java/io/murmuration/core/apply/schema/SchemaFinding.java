@@ -40,7 +40,7 @@ public record SchemaFinding(Kind kind, String sentence) {
                         Kind.UNDECLARED_DATA, SchemaCheck.undeclared(name) + " Until then, its data is kept."));
             }
         }
-        schema.protectedForms()
+        schema.unacceptedLosses()
                 .forEach(form -> all.add(new SchemaFinding(
                         Kind.DROPS_FIELDS,
                         "Stored values of " + form.name() + " may have fields that this release would drop,"

@@ -59,6 +59,12 @@ final class MixedReleases extends EngineGroup {
     /** Whether no leadership transfer succeeds. */
     boolean losesCampaigns;
 
+    /** Whether a node fails to decode the types that it lacks, from its next start on. */
+    boolean strict;
+
+    /** Runs when a learner has checked its release. Its answer then takes a fifth of an election timeout. */
+    Runnable onChecked = () -> {};
+
     final ReplayMismatches mismatches = new ReplayMismatches();
 
     private final ScenarioCalls calls = new ScenarioCalls();
@@ -79,7 +85,7 @@ final class MixedReleases extends EngineGroup {
         }
     }
 
-    private record ReleaseCodec(Codec shared, Release release) implements Codec {
+    private record ReleaseCodec(Codec shared, Release release, boolean strict) implements Codec {
         @Override
         public Encoded encode(Object value) {
             return shared.encode(value);
@@ -87,7 +93,11 @@ final class MixedReleases extends EngineGroup {
 
         @Override
         public Object decode(Encoded encoded) {
-            return shared.decode(encoded);
+            Object value = shared.decode(encoded);
+            if (strict && value instanceof Typed typed && !release.types().contains(typed.type())) {
+                throw new CodecException("The type " + typed.type() + " is unknown.", null);
+            }
+            return value;
         }
 
         @Override
@@ -179,6 +189,17 @@ final class MixedReleases extends EngineGroup {
         return run(node, calls.order(node, new AdminRequest.TransferLeadership(node.name()), 20 * T.toNanos()));
     }
 
+    SimCall order(AdminRequest request) {
+        return run(leader(), calls.order(leader(), request, 40 * T.toNanos()));
+    }
+
+    /** Returns at once. */
+    SimCall submit(SimNode node, Command<?> command) {
+        SimCall call = calls.next(node, command, false, 20 * T.toNanos());
+        node.post(ActorKind.CALLER, ActorKind.GATEWAY, new Message.Asked(call, node.nanos()));
+        return call;
+    }
+
     /** Returns at the election, before the request's result. */
     void elect(SimNode node) {
         SimCall call = calls.order(node, new AdminRequest.TransferLeadership(node.name()), T.toNanos());
@@ -215,7 +236,10 @@ final class MixedReleases extends EngineGroup {
                         new Wire(message.group(), message.from(), new MachineRpc.CannotRead(List.of("other"))));
             }
         }
-        if (node.equals(slow) && message.body() instanceof LogRpc.TypesKnown) {
+        if (message.body() instanceof LogRpc.ReleaseChecked) {
+            onChecked.run();
+            engine.later(T.toNanos() / 5, "", () -> super.transmit(node, from, other, to, message));
+        } else if (node.equals(slow) && message.body() instanceof LogRpc.TypesKnown) {
             engine.later(T.toNanos() * 9 / 10, "", () -> super.transmit(node, from, other, to, message));
         } else if (!losesCampaigns || !(message.body() instanceof ElectionRpc.CampaignNow)) {
             super.transmit(node, from, other, to, message);
@@ -229,7 +253,7 @@ final class MixedReleases extends EngineGroup {
 
     @Override
     public Codec codec(SimNode node) {
-        return new ReleaseCodec(group().codec(), deployed.get(node));
+        return new ReleaseCodec(group().codec(), deployed.get(node), strict);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.murmuration.actor.LogMessage;
 import io.murmuration.core.apply.schema.SchemaFinding;
 import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.admin.AdminRequest;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -15,12 +16,14 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.spi.StateWrapper;
+import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.TableProfile;
 import io.murmuration.testkit.sim.scenario.MixedReleases.Release;
 import io.murmuration.testkit.sim.scenario.MixedReleases.Typed;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -429,5 +432,75 @@ final class RollingDeploymentTest {
         add();
         deploy(lenient, first, second, third);
         assertThat(group.ask(first, new Add()).failure).hasMessageContaining("accept-dropped-fields");
+    }
+
+    @Test
+    void aLostAnnouncementDelaysCommandsForAboutOneElectionTimeout() {
+        begin(writing(BASE), writing("New"));
+        deploy(writing("New"), first, second, third);
+        lead(first);
+        group.lostFromThird = LogRpc.TypesKnown.class::isInstance;
+        group.elect(second);
+        group.pass(100);
+        group.lostFromThird = message -> false;
+        long before = group.now();
+        assertThat(group.ask(second, new Add()).failure).isNull();
+        assertThat(group.now() - before).isLessThan(MixedReleases.T.toNanos());
+    }
+
+    /** Leaves two voters with one release, and an empty third node with another. */
+    private void beginWithoutThird(Release ofVoters, Release ofThird) {
+        begin(ofThird, ofVoters);
+        assertThat(group.order(new AdminRequest.RemoveMembers(List.of("n3"))).failure)
+                .isNull();
+        third.host().crash(0);
+        third.host().wipe();
+        group.strict = true;
+        deploy(ofVoters, first, second);
+        deploy(ofThird, third);
+    }
+
+    private Throwable addThird() {
+        return group.order(new AdminRequest.AddMembers(List.of("n3"))).failure;
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ENTITY", "ROW", "TIMER", "EFFECT", "EVENT"})
+    void aNodeBecomesAVoterOnlyWithAReleaseThatReadsTheData(Place place) {
+        Release next = release("New", place, "Count~1");
+        beginWithoutThird(next, release(BASE, place, "Count~1"));
+        add();
+
+        assertThat(addThird()).hasMessageContaining("The release on n3 cannot read");
+        add();
+        assertThat(first.machine().members().everyone()).hasSize(2);
+
+        deploy(next, third);
+        assertThat(addThird()).isNull();
+    }
+
+    @Test
+    void aNodeThatWouldDropFieldsBecomesNoVoter() {
+        beginWithoutThird(withFields("Count", "a", "b"), withFields("Count", "a"));
+        add();
+        assertThat(addThird()).hasMessageContaining("would drop stored fields");
+    }
+
+    @Test
+    void aLearnersCheckDoesNotCoverLaterResults() {
+        beginWithoutThird(writing("New"), writing(BASE));
+        group.onChecked = () -> group.submit(first, new Add());
+        assertThat(addThird()).hasMessageContaining("cannot read stored entities");
+    }
+
+    @Test
+    void anotherReleaseThatReadsTheDataJoinsUnderLoad() {
+        beginWithoutThird(release("Unused", null, "Count~1"), writing("New"));
+        add();
+        List<SimCall> calls = new ArrayList<>();
+        group.onChecked = () -> calls.add(group.submit(first, new Add()));
+
+        assertThat(addThird()).isNull();
+        assertThat(countOn(third)).isEqualTo(new Count(1 + calls.size(), BASE));
     }
 }

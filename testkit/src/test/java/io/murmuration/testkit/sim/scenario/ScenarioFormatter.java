@@ -45,6 +45,9 @@ final class ScenarioFormatter {
         if (body instanceof MachineRpc.Declares message) {
             return "Declares " + message.relations();
         }
+        if (body instanceof MachineRpc.CheckRelease) {
+            return "can your release read the data?";
+        }
         if (body instanceof MachineRpc.KeySpace space) {
             return "has " + space.bytes() + " bytes for keys";
         }
@@ -159,6 +162,9 @@ final class ScenarioFormatter {
         if (rpc instanceof LogRpc.Distrusted distrusted) {
             return "not counted: lost entries acknowledged up to " + distrusted.acknowledged() + " (term "
                     + distrusted.term() + ")";
+        }
+        if (rpc instanceof LogRpc.ReleaseChecked checked) {
+            return ("release checked at " + checked.sequence() + " " + checked.problem()).strip();
         }
         if (rpc instanceof LogRpc.TypesKnown known) {
             return "known types " + known.types() + " (term " + known.term() + ")";
