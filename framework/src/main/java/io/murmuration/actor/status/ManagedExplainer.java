@@ -136,7 +136,7 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
         return String.format(
                 Locale.ROOT,
                 "An effect is failing (key %s, type %s, id %s, attempts %,d): %s%s It is retried, and"
-                        + " later effects of its key wait. Repair its receiver, or run %s."
+                        + " later effects of its key wait. %s"
                         + " Failing effects: %,d of %,d pending.",
                 Printable.quoted(effect.key()),
                 Printable.of(effect.type(), TEXT_CHARS_MAX),
@@ -144,7 +144,9 @@ record ManagedExplainer(ManagedView view, LogView log, String leader, long term,
                 effect.attempts(),
                 error,
                 error.endsWith(".") ? "" : ".",
-                Remedy.discardEffect(effect.id()),
+                effect.resultWaits()
+                        ? "It completes by itself when that cause has ended. Discarding it would lose its result."
+                        : "Repair its receiver, or run " + Remedy.discardEffect(effect.id()) + ".",
                 view.delivering().failing(),
                 view.effects());
     }

@@ -265,6 +265,7 @@ final class Leader {
         for (Payload payload : payloads) {
             if (payload instanceof Payload.EffectCompleted completed
                     && completed.result() != null
+                    && !state.folded().logsResults() // the dry run decides, and can leave it to an old voter
                     && !isDecodable(completed.result(), at.nanos())) {
                 unknown.add(payload);
             } else if (!excess.isEmpty() || overloaded(size + Proposals.size(payload), at)) {

@@ -116,9 +116,18 @@ final class ManagedExplainerTest {
     }
 
     @Test
+    void doesNotAdviseToDiscardAnEffectWhoseResultWaits() {
+        failing = new ManagedView.Failing("a", "x.Charge", new UUID(1, 2), 1, "upgrade all members", true);
+
+        assertThat(only(Kind.EFFECT_FAILING))
+                .contains("completes by itself")
+                .doesNotContain("effects discard", "Repair");
+    }
+
+    @Test
     void namesAFailingEffectOnOneBoundedLine() {
         UUID id = new UUID(1, 2);
-        failing = new ManagedView.Failing("a\n\"%s", "x.Mail", id, 7, "refused\r\n" + "x".repeat(4_000));
+        failing = new ManagedView.Failing("a\n\"%s", "x.Mail", id, 7, "refused\r\n" + "x".repeat(4_000), false);
         stuckMillis = HOUR;
 
         assertThat(only(Kind.EFFECT_FAILING))

@@ -87,6 +87,7 @@ final class Deliveries {
         boolean hasFailed;
         boolean performed;
         boolean succeeded;
+        boolean resultWaits;
 
         Head(ManagedState.Effect effect, String queue, @Nullable String receiver) {
             this.queue = queue;
@@ -105,7 +106,7 @@ final class Deliveries {
         }
 
         ManagedView.Failing failing() {
-            return new ManagedView.Failing(queue, type, id, attempts, error);
+            return new ManagedView.Failing(queue, type, id, attempts, error, resultWaits);
         }
     }
 
@@ -336,6 +337,7 @@ final class Deliveries {
         if (head == null) {
             return;
         }
+        head.resultWaits = false;
         if (head.receiver != null && cause instanceof Relayed.Unavailable why) {
             unavailable(head, head.receiver, why, now);
             return;
@@ -350,6 +352,7 @@ final class Deliveries {
         if (head != null && head.succeeded && head.id.equals(completed.id())) {
             head.succeeded = false;
             head.performed = true;
+            head.resultWaits = refusal.cause().isTemporary() || refusal.cause() == FailureCause.UNREADABLE_ENTITY;
             retryLater(head, refusal.why(), refusal.thrown(), now);
         }
     }
@@ -394,6 +397,7 @@ final class Deliveries {
         Head head = heads.get(completed.key());
         if (head != null && head.id.equals(completed.id())) {
             head.error = "its completion cannot be logged, because " + why;
+            head.resultWaits = true;
             failing.add(head);
         }
     }

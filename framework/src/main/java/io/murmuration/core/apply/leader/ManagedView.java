@@ -151,6 +151,7 @@ public record ManagedView(
      *
      * @param key the name of its key, which is the application's text
      * @param error the last failure, as a clause that may contain the application's text
+     * @param resultWaits whether its handler has succeeded, and the group cannot take the result yet
      */
-    public record Failing(String key, String type, UUID id, int attempts, String error) {}
+    public record Failing(String key, String type, UUID id, int attempts, String error, boolean resultWaits) {}
 }

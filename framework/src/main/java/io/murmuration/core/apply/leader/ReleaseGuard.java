@@ -71,7 +71,7 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
         adopt(types);
         Set<String> ofTimer = partsOf(Stream.ofNullable(next.timer() == null ? null : change.command()));
         Refusal refusal = types.superseded().isEmpty() ? null : checkReplaced(change, ofTimer, types);
-        return refusal != null || voters().isEmpty() ? refusal : checkWritten(change, ofTimer, types);
+        return refusal != null || voters().isEmpty() ? refusal : checkWritten(next, change, ofTimer, types);
     }
 
     /** Leaves a fold that needs a new table to a voter whose release does without. */
@@ -135,16 +135,24 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
         return null;
     }
 
-    private @Nullable Refusal checkWritten(Change change, Set<String> ofTimer, Standing types) {
+    private @Nullable Refusal checkWritten(PreparedEntry next, Change change, Set<String> ofTimer, Standing types) {
         Set<String> used = partsOf(Stream.concat(
                 valuesIn(change.valueEdits().map(edit -> Objects.requireNonNull(edit.value()))), change.messages()));
         used.addAll(partsOfWrappers(change));
+        Set<String> consumed = new HashSet<>(ofTimer);
+        if (next.effect() != null) {
+            // The entry holds the handler's result, which watchers decode. An old leader runs its own handler.
+            consumed.addAll(partsOf(Stream.of(next.effect().value())));
+            partsOf(Stream.of(change.command())).stream()
+                    .filter(name -> !VoterTypes.isFingerprint(name))
+                    .forEach(used::add);
+        }
         // Once a form is adopted, a voter with another one is newer, or refuses to overwrite it.
         used.removeIf(name -> VoterTypes.isFingerprint(name)
                 && types.unadopted().noneMatch(own -> own.text().equals(name)));
         deferTo(voter -> !voter.yields()
                 && new VoterForms(voter).missing(used, types).findAny().isPresent()
-                && ofTimer.stream().filter(voter.lacks()::contains).allMatch(VoterTypes::isFingerprint));
+                && consumed.stream().filter(voter.lacks()::contains).allMatch(VoterTypes::isFingerprint));
         for (Voter voter : voters()) {
             VoterForms forms = new VoterForms(voter);
             for (String name : forms.missing(used, types).toList()) {

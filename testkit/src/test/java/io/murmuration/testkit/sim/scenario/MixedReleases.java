@@ -2,7 +2,9 @@ package io.murmuration.testkit.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.Group;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.EffectRunner;
 import io.murmuration.actor.driver.ReplayMismatches;
 import io.murmuration.core.election.ElectionSettings;
 import io.murmuration.core.model.Codec;
@@ -35,6 +37,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,6 +67,9 @@ final class MixedReleases extends EngineGroup {
 
     /** Runs when a learner has checked its release. Its answer then takes a fifth of an election timeout. */
     Runnable onChecked = () -> {};
+
+    /** Gives a release its handlers from its next start on, or is null. */
+    Function<Release, Group<?>> handlers;
 
     final ReplayMismatches mismatches = new ReplayMismatches();
 
@@ -259,6 +265,17 @@ final class MixedReleases extends EngineGroup {
     @Override
     public ElectionSettings election(SimNode node, Duration timeout) {
         return new ElectionSettings(timeout, node.equals(preferred) ? 1 : 0, OptionalInt.empty(), false);
+    }
+
+    @Override
+    public EffectRunner effects(SimNode node) {
+        return handlers == null
+                ? null
+                : new EffectRunner(
+                        handlers.apply(deployed.get(node)),
+                        codec(node),
+                        1 << 16,
+                        job -> engine.later(node, ActorKind.MACHINE, FaultProfile.MILLI, "", job));
     }
 
     @Override

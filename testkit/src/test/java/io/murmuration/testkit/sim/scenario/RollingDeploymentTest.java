@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.Group;
 import io.murmuration.NotAppliedException;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.core.apply.schema.SchemaFinding;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -502,5 +504,25 @@ final class RollingDeploymentTest {
 
         assertThat(addThird()).isNull();
         assertThat(countOn(third)).isEqualTo(new Count(1 + calls.size(), BASE));
+    }
+
+    @Test
+    void anOldVoterDeliversAnEffectWhoseNewResultItLacks() {
+        Release next = release("New", null, "Count~1");
+        begin(writing(BASE), next);
+        group.handlers = release -> Group.of("g", release.machine())
+                .handling(
+                        Value.class,
+                        (value, delivery) ->
+                                CompletableFuture.completedFuture(new AddLater(release.equals(next) ? "New" : BASE)));
+        deploy(writing(BASE), second, third);
+        deploy(next, first);
+        lead(first);
+
+        add();
+        group.pass(700);
+
+        assertThat(third.managed().effects()).isEmpty();
+        assertThat(group.leader()).isNotEqualTo(first);
     }
 }
