@@ -4,6 +4,7 @@ import static io.murmuration.tool.data.Diaries.FIRST;
 import static io.murmuration.tool.data.Diaries.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.murmuration.actor.cbor.Aliases;
@@ -154,19 +155,16 @@ final class SchemaMoveTest extends DataFiles {
                 .kind("clocks", Diaries.clocks())
                 .build();
         String alias = Aliases.PATH + ".\"" + getClass().getName() + "\"=" + Diaries.class.getName();
-        String override = TypeHistory.OVERRIDE + " = [\""
-                + schemaOf(backup)
-                        .history()
-                        .adopted()
-                        .get(Diaries.Page.class.getName())
-                        .id() + "\"]";
-        try (Application earlier = Diaries.start(machine, next(), alias);
-                Application accepting = Diaries.start(machine, next(), alias + "\n" + override)) {
-            assertThatThrownBy(() -> export(earlier, backup)).hasMessageContaining(override);
+        try (Application earlier = Diaries.start(machine, next(), alias)) {
+            String refusal = catchThrowable(() -> export(earlier, backup)).getMessage();
+            String override = refusal.substring(refusal.indexOf(TypeHistory.OVERRIDE), refusal.indexOf("\"]") + 2);
+            assertThat(override).contains(Diaries.Page.class.getName());
             assertThatThrownBy(() -> move(earlier, backup, layout(2), false)).hasMessageContaining(override);
             assertThatThrownBy(() -> importAs(earlier, export(FIRST, backup), layout(0)))
                     .hasMessageContaining(override);
-            assertThat(export(accepting, backup)).content().contains("ann").doesNotContain("Monday");
+            try (Application accepting = Diaries.start(machine, next(), alias + "\n" + override)) {
+                assertThat(export(accepting, backup)).content().contains("ann").doesNotContain("Monday");
+            }
         }
     }
 

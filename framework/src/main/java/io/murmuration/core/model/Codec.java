@@ -373,11 +373,11 @@ public interface Codec {
     /**
      * Returns whether the operator allows this release to overwrite the values of a newer one.
      *
-     * @param fingerprint the id of one of that release's {@link #typeFingerprints}
+     * @param loss the value that the refusal names
      * @return true if the fields that only that release knows may be lost
      * @since 0.5.0
      */
-    default boolean mayDropFieldsOf(String fingerprint) {
+    default boolean mayDropFieldsOf(String loss) {
         return false;
     }
 

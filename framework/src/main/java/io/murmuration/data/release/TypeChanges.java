@@ -61,10 +61,11 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
                 .superseded()
                 .values()
                 .stream()
-                .filter(form -> !codec.mayDropFieldsOf(form.id()))
-                .map(form -> "Stored values of " + form.name() + " may have fields that this release would drop."
+                .filter(loss -> !codec.mayDropFieldsOf(loss.id()))
+                .map(loss -> "Stored values of " + loss.stored().name()
+                        + " may have fields that this release would drop."
                         + " Use a release that has them. To accept the loss, put " + TypeHistory.OVERRIDE + " = [\""
-                        + form.id() + "\"] into an application.conf on the class path.")
+                        + loss.id() + "\"] into an application.conf on the class path.")
                 .toList();
     }
 

@@ -87,7 +87,7 @@ public record TypeFingerprint(String type, String shape, List<String> fields, Ma
         return text.toString();
     }
 
-    /** What an operator adds to {@link TypeHistory#OVERRIDE}. */
+    /** Names the form in messages. */
     public String id() {
         return type + "~" + shape;
     }

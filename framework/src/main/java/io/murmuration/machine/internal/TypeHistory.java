@@ -29,18 +29,41 @@ public record TypeHistory(Map<String, TypeFingerprint> adopted) {
     /** The setting that lets a release drop fields. */
     public static final String OVERRIDE = "murmuration.accept-dropped-fields";
 
+    /** Precedes a type in the entry whose shape counts its accepted losses. */
+    private static final String LOSSES = "-";
+
     /** Sorts the types. */
     public TypeHistory {
         adopted = new TreeMap<>(adopted);
     }
 
     /**
+     * The fields that one form would drop from another.
+     *
+     * @param earlier how often the group has accepted a loss of this type
+     */
+    public record Loss(TypeFingerprint own, TypeFingerprint stored, int earlier) {
+
+        /** What an operator adds to {@link #OVERRIDE}. It fits neither other forms nor a repetition of this loss. */
+        public String id() {
+            return stored.type() + "~"
+                    + Integer.toHexString((earlier + " " + stored.text() + " " + own.text()).hashCode());
+        }
+
+        /** The entries to adopt if it is accepted. */
+        public Stream<TypeFingerprint> accepted() {
+            return Stream.of(
+                    own, new TypeFingerprint(LOSSES + own.type(), Integer.toString(earlier + 1), List.of(), Map.of()));
+        }
+    }
+
+    /**
      * The fingerprints of a release that are not the adopted ones.
      *
      * @param unknown those that the group can adopt without a loss
-     * @param superseded those that would drop a field, each with the adopted one
+     * @param superseded those that would drop a field
      */
-    public record Standing(List<TypeFingerprint> unknown, Map<TypeFingerprint, TypeFingerprint> superseded) {
+    public record Standing(List<TypeFingerprint> unknown, Map<TypeFingerprint, Loss> superseded) {
 
         /** Both kinds. */
         public Stream<TypeFingerprint> unadopted() {
@@ -60,7 +83,7 @@ public record TypeHistory(Map<String, TypeFingerprint> adopted) {
      */
     public Standing standingOf(TypeHistory release, Set<String> lenient) {
         List<TypeFingerprint> unknown = new ArrayList<>();
-        Map<TypeFingerprint, TypeFingerprint> superseded = new LinkedHashMap<>();
+        Map<TypeFingerprint, Loss> superseded = new LinkedHashMap<>();
         release.adopted.forEach((type, own) -> {
             TypeFingerprint stored = adopted.get(type);
             if (stored == null) {
@@ -71,7 +94,8 @@ public record TypeHistory(Map<String, TypeFingerprint> adopted) {
             // A strict form erases nothing, so the stored values keep the fields that it lacks.
             TypeFingerprint next = lacking.isEmpty() ? own : stored.widenedBy(own);
             if (lacking.stream().anyMatch(lenient::contains)) {
-                superseded.put(own, stored);
+                TypeFingerprint losses = adopted.get(LOSSES + type);
+                superseded.put(own, new Loss(own, stored, losses == null ? 0 : Integer.parseInt(losses.shape())));
             } else if (!next.equals(stored)) {
                 unknown.add(next);
             }

@@ -87,20 +87,16 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
 
     /** Records the forms that this release may write from now on, before its first result in them. */
     private void adopt(Standing types) {
-        List<TypeFingerprint> accepted = new ArrayList<>();
-        types.superseded().forEach((own, stored) -> {
-            if (state.blueprint().codec().mayDropFieldsOf(stored.id())) {
-                accepted.add(own);
-            }
-        });
+        List<TypeHistory.Loss> accepted = new ArrayList<>(types.superseded().values());
+        accepted.removeIf(loss -> !state.blueprint().codec().mayDropFieldsOf(loss.id()));
         if (!types.unknown().isEmpty() || !accepted.isEmpty()) {
             awaitAnnouncements();
         }
         // A voter that still has a dropped field may need it.
-        accepted.removeIf(
-                own -> voters().stream().anyMatch(voter -> voter.lacks().contains(own.text())));
+        accepted.removeIf(loss -> voters().stream()
+                .anyMatch(voter -> voter.lacks().contains(loss.own().text())));
         List<String> adopted = Stream.concat(
-                        accepted.stream(),
+                        accepted.stream().flatMap(TypeHistory.Loss::accepted),
                         types.unknown().stream()
                                 .filter(own -> voters().stream().allMatch(voter -> new VoterForms(voter).reads(own))))
                 .map(TypeFingerprint::text)
@@ -114,21 +110,21 @@ record ReleaseGuard(AppliedState<?> state, DryRun request) {
     private @Nullable Refusal checkReplaced(Change change, Set<String> ofTimer, Standing types) {
         RowTable before = Objects.requireNonNull(state.table());
         Set<String> replaced = partsOf(valuesIn(change.valueEdits().map(edit -> before.valueOf(edit.key()))));
-        for (var each : types.superseded().entrySet()) {
-            TypeFingerprint own = each.getKey();
+        for (TypeHistory.Loss loss : types.superseded().values()) {
+            TypeFingerprint own = loss.own();
             if (Stream.of(replaced, ofTimer)
                     .anyMatch(names -> names.contains(own.text()) || VoterForms.hasPartOf(own, names))) {
                 awaitAnnouncements();
                 // If the loss is within a field's class, the names of a voter's fields prove nothing.
-                deferTo(voter -> own.keeps(each.getValue())
-                        ? voter.names().contains(each.getValue().text())
-                        : new VoterForms(voter).keeps(each.getValue()));
+                deferTo(voter -> own.keeps(loss.stored())
+                        ? voter.names().contains(loss.stored().text())
+                        : new VoterForms(voter).keeps(loss.stored()));
                 return refusal(
                         own.id(),
                         "Stored values of " + own.name() + " may have fields that the leader's release would drop."
                                 + " Deploy a release that has them. To accept the loss,"
                                 + " restart all nodes with " + TypeHistory.OVERRIDE + " = [\""
-                                + each.getValue().id()
+                                + loss.id()
                                 + "\"].");
             }
         }

@@ -20,7 +20,6 @@ import io.murmuration.machine.internal.SchemaChange.Step;
 import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredRelations;
 import io.murmuration.machine.internal.StoredSchema;
-import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
@@ -310,10 +309,10 @@ public final class ReplicaSchema {
         return undeclaredData;
     }
 
-    /** The stored forms whose values this release may not overwrite, because it could drop their fields. */
-    public List<TypeFingerprint> unacceptedLosses() {
+    /** The fields that this release could drop, so that it may not overwrite the values of their types. */
+    public List<TypeHistory.Loss> unacceptedLosses() {
         return types().superseded().values().stream()
-                .filter(form -> !codec.mayDropFieldsOf(form.id()))
+                .filter(loss -> !codec.mayDropFieldsOf(loss.id()))
                 .toList();
     }
 

@@ -41,12 +41,12 @@ public record SchemaFinding(Kind kind, String sentence) {
             }
         }
         schema.unacceptedLosses()
-                .forEach(form -> all.add(new SchemaFinding(
+                .forEach(loss -> all.add(new SchemaFinding(
                         Kind.DROPS_FIELDS,
-                        "Stored values of " + form.name() + " may have fields that this release would drop,"
+                        "Stored values of " + loss.stored().name() + " may have fields that this release would drop,"
                                 + " so it cannot change them. Stop the rollout, and"
                                 + " deploy a release that has the fields. To accept the loss, set "
-                                + TypeHistory.OVERRIDE + " = [\"" + form.id() + "\"] on all nodes.")));
+                                + TypeHistory.OVERRIDE + " = [\"" + loss.id() + "\"] on all nodes.")));
         PendingUpgrade upgrade = schema.upgrade();
         if (upgrade != null && !upgrade.failure().isEmpty()) {
             all.add(new SchemaFinding(Kind.UPGRADE_FAILED, upgrade.failure()));

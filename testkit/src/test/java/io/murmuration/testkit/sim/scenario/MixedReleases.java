@@ -84,7 +84,7 @@ final class MixedReleases extends EngineGroup {
     }
 
     /** The fingerprint is that of all {@link Typed} values. */
-    record Release(StateMachine<?> machine, Set<String> types, String fingerprint, boolean dropsFields) {
+    record Release(StateMachine<?> machine, Set<String> types, String fingerprint, String acceptedLoss) {
         /** Whether it announces parts instead of its fingerprint. */
         boolean isPlain() {
             return types.stream().anyMatch(name -> name.endsWith("#"));
@@ -133,8 +133,8 @@ final class MixedReleases extends EngineGroup {
         }
 
         @Override
-        public boolean mayDropFieldsOf(String fingerprint) {
-            return release.dropsFields();
+        public boolean mayDropFieldsOf(String loss) {
+            return release.acceptedLoss().equals(loss);
         }
 
         @Override

@@ -89,8 +89,7 @@ final class RollingDeploymentTest {
                             .publish(new Value(type.apply(Place.EVENT)));
                 })
                 .build();
-        return new Release(
-                machine, Set.copyOf(List.of(BASE, own, hasTable ? "table notes" : BASE)), fingerprint, false);
+        return new Release(machine, Set.copyOf(List.of(BASE, own, hasTable ? "table notes" : BASE)), fingerprint, "");
     }
 
     private static Release writing(String type) {
@@ -265,7 +264,7 @@ final class RollingDeploymentTest {
                 writing("Count#b").machine(),
                 Set.of(BASE, "table notes", "Count#", "Count#a", "Count#b"),
                 withFields("Count", "a", "b").fingerprint(),
-                false);
+                "");
         begin(old, plain);
         add();
         assertThat(countOn(third)).isEqualTo(new Count(1, BASE));
@@ -304,7 +303,7 @@ final class RollingDeploymentTest {
     }
 
     private static Release running(StateMachine<?> machine, String type) {
-        return new Release(machine, Set.copyOf(List.of(BASE, type)), "Count~1", false);
+        return new Release(machine, Set.copyOf(List.of(BASE, type)), "Count~1", "");
     }
 
     private static EntityBuilder<Count> counting(String initial, String written) {
@@ -376,9 +375,7 @@ final class RollingDeploymentTest {
                 .containsExactly(SchemaFinding.Kind.DROPS_FIELDS);
 
         deploy(old, first, second);
-        assertThat(group.ask(first, new Add()).failure)
-                .hasMessageContaining("murmuration.accept-dropped-fields = [\"Count~2\"]");
-        deploy(new Release(old.machine(), old.types(), old.fingerprint(), true), first, second, third);
+        deploy(accepting(old, refusedLoss()), first, second, third);
         assertThat(SchemaFinding.of(third.machine().appliedState().schema())).isEmpty();
         add();
         deploy(old, first, second, third);
@@ -424,10 +421,7 @@ final class RollingDeploymentTest {
         add();
         deploy(
                 new Release(
-                        lenient.machine(),
-                        Set.of(BASE, "table notes", "Count#", "Count#a"),
-                        lenient.fingerprint(),
-                        false),
+                        lenient.machine(), Set.of(BASE, "table notes", "Count#", "Count#a"), lenient.fingerprint(), ""),
                 first,
                 second,
                 third);
@@ -524,5 +518,34 @@ final class RollingDeploymentTest {
 
         assertThat(third.managed().effects()).isEmpty();
         assertThat(group.leader()).isNotEqualTo(first);
+    }
+
+    private String refusedLoss() {
+        Throwable failure = group.ask(first, new Add()).failure;
+        assertThat(failure).hasMessageContaining("murmuration.accept-dropped-fields = [\"Count~");
+        return failure.getMessage().replaceAll(".*\\[\"|\"].*", "");
+    }
+
+    private static Release accepting(Release release, String loss) {
+        return new Release(release.machine(), release.types(), release.fingerprint(), loss);
+    }
+
+    @Test
+    void anOverrideAcceptsNeitherAnotherLossNorALaterOne() {
+        Release wide = withFields("Count", "a", "b", "c");
+        Release narrow = withFields("Count", "a", "b");
+        begin(wide, wide);
+        add();
+        deploy(narrow, first, second, third);
+        String loss = refusedLoss();
+        deploy(accepting(withFields("Count", "a"), loss), first, second, third);
+        assertThat(refusedLoss()).isNotEqualTo(loss);
+
+        deploy(accepting(narrow, loss), first, second, third);
+        add();
+        deploy(accepting(wide, loss), first, second, third);
+        add();
+        deploy(accepting(narrow, loss), first, second, third);
+        assertThat(refusedLoss()).isNotEqualTo(loss);
     }
 }
