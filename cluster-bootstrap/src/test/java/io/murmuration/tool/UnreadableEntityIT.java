@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +67,28 @@ final class UnreadableEntityIT {
             assertThat(result(start(nodes, "n3", sharded, true).visit("c", "@")))
                     .isEqualTo(4);
             nodes.run(ALL, "ok-to-stop n2 --wait").exits(0);
+        }
+    }
+
+    @Test
+    void aNodeWithoutTheShardGetsAPageThatItCannotDecode(@TempDir Path root) throws Exception {
+        try (AdminNodes nodes = new AdminNodes(root, "n1")) {
+            ShardSettings shards = ShardSettings.ofShards(2).withReplicationFactor(1);
+            Customers<?> lenient = Customers.release(false);
+            Member host = new Member(
+                    lenient,
+                    nodes.start("n1", nodes.seedOption())
+                            .start(ShardedGroup.of("customers", lenient.machine(), shards)));
+            Stream.of("a", "b", "c", "d").forEach(key -> result(host.visit(key, key.equals("c") ? "none" : "@")));
+            Customers<?> strict = Customers.release(true);
+            GroupClient client = nodes.start("n2", nodes.seedOption())
+                    .client(ShardedGroup.of("customers", strict.machine(), shards));
+
+            assertThat(result(client.query(strict.page("a", 9), LONG))).isEqualTo(4);
+
+            var grown = client.await(strict.page("a", 9), count -> count == 5, LONG);
+            result(host.visit("e", "@"));
+            assertThat(result(grown)).isEqualTo(5);
         }
     }
 

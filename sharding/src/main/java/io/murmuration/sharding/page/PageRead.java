@@ -7,6 +7,7 @@ import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.sharding.page.PageRequests.AnswerOne;
+import io.murmuration.sharding.page.PageRequests.AnswerPage;
 import io.murmuration.sharding.page.PageRequests.ReadRows;
 import io.murmuration.sharding.routing.GroupSlot;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * One read of a page. It asks every shard, and fails if one fails. It holds the merged page and at most
@@ -82,7 +84,7 @@ final class PageRead<R> {
             shard = asked++;
             wanted = merge.wanted();
         }
-        ask(shard, wanted, rows -> {
+        ask(shard, wanted, failure -> explained(service, shard, failure), rows -> {
             boolean last;
             synchronized (this) {
                 merge.add(shard, service.definition().groupName(shard), rows);
@@ -111,9 +113,8 @@ final class PageRead<R> {
                         codecs.computeIfAbsent(row.shard(), service.codecs()::apply)
                                 .decode(row.value())));
             } catch (RuntimeException undecodable) {
-                throw new IllegalStateException(
-                        "The entity " + row.key() + " cannot be decoded on this node. " + undecodable.getMessage(),
-                        undecodable);
+                answerWhereItIsStored(row, undecodable, rows, next);
+                return;
             }
         }
         result.complete(PageRequests.answer(service.definition().machine(), query, new Page<>(entries, next)));
@@ -122,7 +123,7 @@ final class PageRead<R> {
     @SuppressWarnings("unchecked") // the shard has run the function of this query
     private void answerOnItsShard(PageMerge.Row row, Optional<String> next) {
         ValueCodec codec = service.codecs().apply(row.shard());
-        ask(row.shard(), new AnswerOne(codec.encode(query), row.key(), next), answered -> {
+        ask(row.shard(), new AnswerOne(codec.encode(query), row.key(), next), failure -> failure, answered -> {
             synchronized (this) {
                 parts.add(new Part(row.shard(), ReadRows.only(source(), row.key()), answered.checksum()));
             }
@@ -130,7 +131,44 @@ final class PageRead<R> {
         });
     }
 
-    private <T> void ask(int shard, Query<T> request, Consumer<T> then) {
+    /**
+     * In a rollout, a shard without an old voter writes the new form. Its release also reads the other shards' rows.
+     */
+    @SuppressWarnings("unchecked") // the shard has run the function of this query
+    private void answerWhereItIsStored(
+            PageMerge.Row row, RuntimeException undecodable, List<PageMerge.Row> rows, Optional<String> next) {
+        ValueCodec codec = service.codecs().apply(row.shard());
+        AnswerPage request = new AnswerPage(
+                codec.encode(query),
+                rows.stream().map(PageMerge.Row::key).toList(),
+                rows.stream().map(PageMerge.Row::value).toList(),
+                next);
+        UnaryOperator<Throwable> naming = second -> {
+            Throwable failed = service.failed(
+                    query,
+                    new IllegalStateException(
+                            "The entity " + row.key() + " cannot be decoded on this node. " + undecodable.getMessage(),
+                            undecodable));
+            failed.addSuppressed(second);
+            return failed;
+        };
+        ask(
+                row.shard(),
+                request,
+                failure -> failure instanceof NotAppliedException.QueryFailed
+                                || failure instanceof NotAppliedException.TooLarge
+                        ? naming.apply(failure)
+                        : failure,
+                answered -> {
+                    try {
+                        result.complete((R) codec.decode(answered.answer()));
+                    } catch (RuntimeException holdsTheEntity) {
+                        result.completeExceptionally(naming.apply(holdsTheEntity));
+                    }
+                });
+    }
+
+    private <T> void ask(int shard, Query<T> request, UnaryOperator<Throwable> explain, Consumer<T> then) {
         Duration timeout = left.get();
         if (timeout.compareTo(Duration.ZERO) <= 0) {
             throw new NotAppliedException.NoLeader("The timeout of a page expired before "
@@ -150,8 +188,7 @@ final class PageRead<R> {
                 inFlight.removeIf(CompletableFuture::isDone);
             }
             if (failure != null) {
-                result.completeExceptionally(
-                        request instanceof ReadRows ? explained(service, shard, failure) : failure);
+                result.completeExceptionally(explain.apply(failure));
             } else if (!result.isDone()) {
                 guarded(() -> then.accept(value));
             }

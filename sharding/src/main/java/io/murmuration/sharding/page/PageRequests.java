@@ -60,7 +60,12 @@ public final class PageRequests {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record AnswerOne(byte[] query, String key, Optional<String> next) implements Query<Answered> {}
 
-    /** The encoded answer, with the checksum of {@link ReadRows#only} that entity. */
+    /** Answers the application's query from a merged page, which the asking node's release cannot decode. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record AnswerPage(byte[] query, List<String> keys, List<byte[]> values, Optional<String> next)
+            implements Query<Answered> {}
+
+    /** The encoded answer, for {@link AnswerOne} with the checksum of {@link ReadRows#only} that entity. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Answered(byte[] answer, long checksum) {}
 
@@ -71,6 +76,7 @@ public final class PageRequests {
                         ReadChecksum.class,
                         (state, asked) -> new Checksum(
                                 read(entitiesOf(state), asked.rows()).checksum()))
+                .answering(AnswerPage.class, (state, asked) -> answerPage(application, entitiesOf(state), asked))
                 .answering(AnswerOne.class, (state, asked) -> answer(application, entitiesOf(state), asked));
     }
 
@@ -113,6 +119,18 @@ public final class PageRequests {
         Object answer = answer(application, query, new Page<>(entry, asked.next()));
         return new Answered(
                 codec.encodeAnswer(answer, query), read(entities, only).checksum());
+    }
+
+    private static Answered answerPage(StateMachine<?> application, EntityState<?> entities, AnswerPage asked) {
+        ValueCodec codec = ((StoredRows) entities.table()).values();
+        Query<?> query = (Query<?>) codec.decode(asked.query());
+        List<Page.Entry<Object>> entries = new ArrayList<>();
+        for (int at = 0; at < asked.keys().size(); at++) {
+            entries.add(new Page.Entry<>(
+                    asked.keys().get(at), codec.decode(asked.values().get(at))));
+        }
+        return new Answered(
+                codec.encodeAnswer(answer(application, query, new Page<>(entries, asked.next())), query), 0);
     }
 
     static <R> PageSource sourceOf(StateMachine<?> application, Query<R> query) {
