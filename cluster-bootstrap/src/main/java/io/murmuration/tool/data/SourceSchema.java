@@ -4,6 +4,7 @@ import io.murmuration.data.release.TypeChanges;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.SchemaCheck;
 import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeHistory;
 import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ final class SourceSchema {
 
     private final Set<String> dropping;
     private final Set<String> announced = new HashSet<>();
+    private TypeHistory history;
     private boolean described;
     private boolean imported;
 
@@ -36,6 +38,7 @@ final class SourceSchema {
     SourceSchema(Application application) {
         this.application = application;
         this.declared = application.schema(application.machine.options().version());
+        this.history = declared.history();
         this.dropping = new HashSet<>(application.kinds().dropping());
     }
 
@@ -52,6 +55,7 @@ final class SourceSchema {
         misread.putAll(check.differences());
         dropped.addAll(stored.dropped());
         stored.relations().keySet().stream().filter(check::drops).forEach(dropping::add);
+        history = history.withLossesOf(types.historyAfterLosses());
         described = true;
         imported |= stored.imported();
     }
@@ -59,7 +63,7 @@ final class SourceSchema {
     /** Describes the items, whose values this release has decoded; null if the source has no description. */
     @Nullable
     StoredSchema carried() {
-        StoredSchema schema = declared.with(declared.relations(), dropped);
+        StoredSchema schema = declared.with(declared.relations(), dropped).with(history);
         return !described ? null : imported ? schema.asImported() : schema;
     }
 

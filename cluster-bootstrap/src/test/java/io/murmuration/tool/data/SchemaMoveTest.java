@@ -12,6 +12,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.data.BackupOutline;
 import io.murmuration.data.EntityDocuments;
 import io.murmuration.data.EntityQuery;
+import io.murmuration.data.release.TypeChanges;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.Table;
@@ -164,6 +165,14 @@ final class SchemaMoveTest extends DataFiles {
                     .hasMessageContaining(override);
             try (Application accepting = Diaries.start(machine, next(), alias + "\n" + override)) {
                 assertThat(export(accepting, backup)).content().contains("ann").doesNotContain("Monday");
+                Path moved = importAs(accepting, export(accepting, backup), layout(0));
+                StoredSchema widenedAgain = schemaOf(backup)
+                        .with(schemaOf(backup)
+                                .history()
+                                .withLossesOf(schemaOf(moved).history()));
+                assertThat(new TypeChanges(widenedAgain, accepting.codec).droppedFields())
+                        .as("the same loss after the move")
+                        .hasSize(1);
             }
         }
     }

@@ -7,6 +7,7 @@ import static io.murmuration.data.release.Verdict.STEP;
 import io.murmuration.core.apply.schema.DeclaredSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.machine.internal.StoredSchema;
+import io.murmuration.machine.internal.TypeFingerprint;
 import io.murmuration.machine.internal.TypeHistory;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,19 +56,30 @@ public record TypeChanges(StoredSchema stored, Codec codec) {
 
     /** Names the types whose stored fields this release could drop without the operator's consent. */
     public List<String> droppedFields() {
+        return losses().filter(loss -> !codec.mayDropFieldsOf(loss.id()))
+                .map(loss -> "Stored values of " + loss.stored().name()
+                        + " may have fields that this release would drop."
+                        + " Use a release that has them. To accept the loss, put " + TypeHistory.OVERRIDE + " = [\""
+                        + loss.id() + "\"] into an application.conf on the class path.")
+                .toList();
+    }
+
+    /** The stored history once those losses have been accepted. */
+    public TypeHistory historyAfterLosses() {
+        return stored.history()
+                .adopting(losses().flatMap(TypeHistory.Loss::accepted)
+                        .map(TypeFingerprint::text)
+                        .toList());
+    }
+
+    private Stream<TypeHistory.Loss> losses() {
         Set<String> own = codec.typeFingerprints();
         return stored
                 .history()
                 .standingOf(TypeHistory.EMPTY.adopting(own).adopting(codec.plainFingerprints()), own)
                 .superseded()
                 .values()
-                .stream()
-                .filter(loss -> !codec.mayDropFieldsOf(loss.id()))
-                .map(loss -> "Stored values of " + loss.stored().name()
-                        + " may have fields that this release would drop."
-                        + " Use a release that has them. To accept the loss, put " + TypeHistory.OVERRIDE + " = [\""
-                        + loss.id() + "\"] into an application.conf on the class path.")
-                .toList();
+                .stream();
     }
 
     private boolean lacksMigration(String type) {

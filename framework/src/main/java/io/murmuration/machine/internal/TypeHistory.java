@@ -94,8 +94,7 @@ public record TypeHistory(Map<String, TypeFingerprint> adopted) {
             // A strict form erases nothing, so the stored values keep the fields that it lacks.
             TypeFingerprint next = lacking.isEmpty() ? own : stored.widenedBy(own);
             if (lacking.stream().anyMatch(lenient::contains)) {
-                TypeFingerprint losses = adopted.get(LOSSES + type);
-                superseded.put(own, new Loss(own, stored, losses == null ? 0 : Integer.parseInt(losses.shape())));
+                superseded.put(own, new Loss(own, stored, countIn(LOSSES + type)));
             } else if (!next.equals(stored)) {
                 unknown.add(next);
             }
@@ -131,6 +130,22 @@ public record TypeHistory(Map<String, TypeFingerprint> adopted) {
         return adopted.values().stream()
                 .filter(form -> form.isTargetOf(link))
                 .max(Comparator.comparingLong(TypeFingerprint::versions));
+    }
+
+    /** Takes over the higher counts of another history's accepted losses, so that their overrides stay used up. */
+    public TypeHistory withLossesOf(TypeHistory other) {
+        Map<String, TypeFingerprint> next = new TreeMap<>(adopted);
+        other.adopted.forEach((type, entry) -> {
+            if (type.startsWith(LOSSES) && other.countIn(type) > countIn(type)) {
+                next.put(type, entry);
+            }
+        });
+        return new TypeHistory(next);
+    }
+
+    private int countIn(String entry) {
+        TypeFingerprint losses = adopted.get(entry);
+        return losses == null ? 0 : Integer.parseInt(losses.shape());
     }
 
     /** Replaces the entries of these fingerprints' types. */
