@@ -139,6 +139,9 @@ public sealed interface MachineMessage
     /** From the gateway: a call of {@link io.murmuration.machine.internal.DropControl#permitDrops}. */
     record PermitDrops(boolean permitted, CompletableFuture<Boolean> answer) implements ForLeader, GatewayMessage {}
 
+    /** This release cannot decode the snapshot that another member has sent. */
+    record Undecodable(long index) implements Local {}
+
     /** From a background job: the stored values that this release cannot read. */
     record Checked(long number, UnreadableValues result) implements ForLeader {}
 

@@ -60,6 +60,8 @@ final class EntityScanDriver {
 
     private long rescanAt;
     private long lastResult;
+    private long lastUnreadableResult;
+    private long undecodableSnapshot;
 
     /** The finding of the previous scan, until its repetition has ended. */
     private String previous = "";
@@ -157,11 +159,15 @@ final class EntityScanDriver {
             byte[] value = Objects.requireNonNull(edit.value());
             if (value.length > 0 && isUnreadable(Row.entityOf(value))) {
                 found.suspect(CellKeys.describe(edit.key()));
+                lastUnreadableResult = lastResult;
                 reportAt = reportAt == Deadline.NEVER ? Deadline.after(host.nanos(), 0) : reportAt;
                 outdated = true;
             }
         });
-        outdated = outdated || result.messages().anyMatch(this::isUnreadable);
+        if (result.messages().anyMatch(this::isUnreadable)) {
+            outdated = true;
+            lastUnreadableResult = lastResult;
+        }
     }
 
     private boolean isUnreadable(Encoded value) {
@@ -248,13 +254,14 @@ final class EntityScanDriver {
         }
     }
 
+    void undecodable(long snapshot) {
+        undecodableSnapshot = snapshot;
+    }
+
     /** Tells the leader whether this release can use the applied state, once that is known. */
     void answer(String leader, MachineRpc.CheckRelease asked) {
-        if (!core.hasState() || core.isReplaying() || replayed) {
-            return;
-        }
-        String problem = problem();
-        if (!problem.isEmpty() || (scan == null && !values.isRunning())) {
+        String problem = problemSince(asked.index());
+        if (problem != null) {
             host.send(
                     Endpoint.LOG,
                     leader,
@@ -263,16 +270,23 @@ final class EntityScanDriver {
         }
     }
 
-    private String problem() {
+    /** Returns an empty text if there is none, and null if that is not known yet. */
+    private @Nullable String problemSince(long index) {
         ReplicaSchema schema = core.appliedState().schema();
-        if (!found.isEmpty() || !found.sentence().isEmpty()) {
+        if (core.applied().index() < undecodableSnapshot) {
+            return "cannot read the group's snapshot";
+        } else if (!core.hasState() || core.applied().index() < index || core.isReplaying() || replayed) {
+            return null;
+        } else if (!found.keys().isEmpty() || (!outdated && !found.sentence().isEmpty())) {
             return "cannot read stored entities";
         } else if (schema != null && !schema.unacceptedLosses().isEmpty()) {
             return "would drop stored fields";
         } else if (values.hasFoundAny()) {
             return "cannot read stored timers, effects, replies or events";
+        } else if (lastUnreadableResult > index) {
+            return "cannot read the results of recent commands";
         }
-        return outdated ? "cannot read the results of recent commands" : "";
+        return outdated || scan != null || values.isRunning() ? null : "";
     }
 
     /** See {@link UnreadableKeys#sentence}. */

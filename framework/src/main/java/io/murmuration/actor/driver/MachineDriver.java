@@ -327,6 +327,8 @@ public final class MachineDriver implements Port {
             return core.hashed(m.result());
         } else if (message instanceof MachineMessage.Scanned m) {
             scan.scanned(m);
+        } else if (message instanceof MachineMessage.Undecodable m) {
+            scan.undecodable(m.index());
         } else if (message instanceof PurgeStep.Ended m) {
             purges.ended(m);
         } else if (message instanceof MachineMessage.StateHashed m) {

@@ -5,6 +5,7 @@ import io.murmuration.actor.ElectionMessage;
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
+import io.murmuration.actor.MachineMessage;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StopReason;
 import io.murmuration.actor.StoreMessage;
@@ -99,6 +100,8 @@ public final class ReplicaLifecycle {
 
         /** Called only while they run. */
         void toElection(ElectionMessage message);
+
+        void toMachine(MachineMessage message);
 
         /** Stops them, and calls {@link #actorsStopped} when the store has completed its writes in flight. */
         void stop();
@@ -407,6 +410,7 @@ public final class ReplicaLifecycle {
                 + snapshot.why() + ").";
         if (actors().running()) {
             reportIncompatible(snapshot.index(), false, why + UNDECODABLE_REMEDY);
+            actors().toMachine(new MachineMessage.Undecodable(snapshot.index()));
         } else if (run().undecodable.isEmpty()) {
             run().undecodable = why;
             run().undecodableAt = snapshot.index();

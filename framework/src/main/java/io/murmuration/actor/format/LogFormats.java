@@ -99,8 +99,11 @@ final class LogFormats {
                 Format.first(
                         "mc",
                         MachineRpc.CheckRelease.class,
-                        (out, asked) -> out.number(asked.term()),
-                        in -> new MachineRpc.CheckRelease(in.number())),
+                        (out, asked) -> {
+                            out.number(asked.term());
+                            out.number(asked.index());
+                        },
+                        in -> new MachineRpc.CheckRelease(in.number(), in.number())),
                 Format.first(
                         "md",
                         MachineRpc.Declares.class,

@@ -322,6 +322,13 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
     }
 
     @Override
+    public void toMachine(MachineMessage message) {
+        Objects.requireNonNull(refs, "The state machine has not started.")
+                .machine()
+                .tell(message);
+    }
+
+    @Override
     public void toLog(LogMessage message) {
         Objects.requireNonNull(refs, "The log has not started.").log().tell(message);
     }

@@ -261,7 +261,7 @@ final class MembershipCoordinator {
             settle(members, now);
         } else if (!members.learners().containsAll(newcomers)) {
             set(PendingMembershipChange.withLearners(members, newcomers), now);
-        } else if (mayDecide(current, target, newcomers, now) && promotion.admits(current, newcomers, now)) {
+        } else if (promotion.admits(current, newcomers, mayDecide(current, target, newcomers, now), now)) {
             boolean sameVoters = members.voters().equals(target.voters());
             List<Peer> outgoing = sameVoters ? List.of() : members.voters();
             set(target.then(target.voters(), outgoing, target.learners()).noting(waiters.orders()), now);

@@ -62,13 +62,17 @@ final class PromotionGate {
         }
     }
 
-    /** Whether learners that have caught up may vote from the next entry on. Fails the change if one never may. */
-    boolean admits(PendingMembershipChange change, List<Peer> newcomers, long now) {
+    /**
+     * Whether the learners may vote from the next entry on. Fails the change if one never may.
+     *
+     * @param ready whether nothing else holds the change back. One that cannot decode the snapshot never catches up
+     */
+    boolean admits(PendingMembershipChange change, List<Peer> newcomers, boolean ready, long now) {
         if (!state.folded().logsResults() || state.settings().types().isEmpty()) {
-            return true;
+            return ready;
         }
         awaited = newcomers.stream().filter(peer -> !readsAll(peer)).toList();
-        change.checking = awaited;
+        change.checking = ready ? awaited : List.of();
         for (Peer learner : awaited) {
             ReleaseChecked answer = answers.get(learner);
             if (answer != null && !answer.problem().isEmpty()) {
@@ -79,13 +83,13 @@ final class PromotionGate {
             }
         }
         if (awaited.isEmpty()) {
-            return true;
+            return ready;
         }
-        if (answers.keySet().containsAll(awaited) && Deadline.due(mayHoldAt, now)) {
+        if (ready && answers.keySet().containsAll(awaited) && Deadline.due(mayHoldAt, now)) {
             hold(now);
         }
         if (askAt == Deadline.NEVER) {
-            askAt = Deadline.after(now, timeout / 10);
+            askAt = Deadline.after(now, ready ? timeout / 10 : timeout / 2);
             awaited.forEach(learner -> ask(learner, now));
         }
         return false;
@@ -108,8 +112,9 @@ final class PromotionGate {
     private void ask(Peer learner, long now) {
         if (releases.containsKey(learner)) {
             replication.expediteCommitNotifications(learner.node(), now);
-            state.emit(new Effect.AskLearner(learner.node(), new MachineRpc.CheckRelease(term)));
-        } else {
+            state.emit(new Effect.AskLearner(learner.node(), new MachineRpc.CheckRelease(term, state.membersIndex())));
+        } else if (replication.counted(learner) >= state.membersIndex()) {
+            // It has stored entries of this level, so it can read the question.
             rollout.askForTypes(learner);
         }
     }

@@ -41,8 +41,10 @@ public sealed interface MachineRpc extends Rpc {
 
     /**
      * From the leader's Log: asks a learner for a {@link LogRpc.ReleaseChecked}. Needs {@link FeatureLevel#KEPT_WORK}.
+     *
+     * @param index the entry that has added it. Earlier states do not matter
      */
-    record CheckRelease(long term) implements MachineRpc {}
+    record CheckRelease(long term, long index) implements MachineRpc {}
 
     /**
      * Names the tables and kinds of the sender's release. It expires unless it is repeated. Needs

@@ -108,7 +108,7 @@ public final class WireSamples {
                 new Proposal(2, RESET),
                 new Proposal(3, SourcedCommand.wrap(new Source.Dependency(GROUP, LARGE), RESET)));
         bodies.put("Propose with sources", new ClientRpc.Propose(GATEWAY_ID, 2, 7, 1, sourced));
-        bodies.put("CheckRelease", new MachineRpc.CheckRelease(3));
+        bodies.put("CheckRelease", new MachineRpc.CheckRelease(3, LARGE));
         bodies.put("ReleaseChecked", new LogRpc.ReleaseChecked(3, LARGE, "cannot read stored entities"));
         bodies.put("PiecesHeld", new LogRpc.PiecesHeld(3, 9, LARGE, 202));
         bodies.put("EntryEnd", new LogRpc.EntryEnd(new LogRpc.AppendEntries(3, 9, last, List.of(tick), 15, -7)));

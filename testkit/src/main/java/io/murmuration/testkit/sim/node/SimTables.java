@@ -121,7 +121,10 @@ public final class SimTables implements TableSnapshots.Heads {
 
         @Override
         public Object decode(Encoded encoded) {
-            Object entity = node.group().codec().decode(encoded);
+            Codec release = node.disk().tables().isInspected()
+                    ? node.group().codec()
+                    : node.environment().codec(node);
+            Object entity = release.decode(encoded);
             if (entity instanceof SimCodec.Sized && !Padding.isIntact(encoded.bytes())) {
                 throw Invariant.LOGGED_RESULT.violatedBy(
                         node.label() + " has bytes for " + entity + " that no node has written.");

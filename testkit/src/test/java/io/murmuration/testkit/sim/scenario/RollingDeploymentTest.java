@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.Group;
 import io.murmuration.NotAppliedException;
+import io.murmuration.actor.GroupMessage;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.core.apply.schema.SchemaFinding;
 import io.murmuration.core.model.LogRpc;
@@ -547,5 +548,37 @@ final class RollingDeploymentTest {
         add();
         deploy(accepting(narrow, loss), first, second, third);
         assertThat(refusedLoss()).isNotEqualTo(loss);
+    }
+
+    @Test
+    void aTimerWaitsForALeaderThatReadsItsEntity() {
+        begin(writing("New"), writing("New"));
+        add();
+        group.strict = true;
+        assertThat(group.ask(first, new AddLater(BASE)).failure).isNull();
+        deploy(writing(BASE), first, second, third);
+        group.pass(4_000);
+        assertThat(first.managed().timers()).anyMatch(timer -> timer.hold() instanceof ManagedState.Parked);
+
+        deploy(writing("New"), first, second, third);
+        group.pass(10_000);
+        assertThat(countOn(first)).isEqualTo(new Count(2, "New"));
+    }
+
+    @Test
+    void aLearnerThatCannotDecodeTheSnapshotIsDeclinedBeforeItCatchesUp() {
+        beginWithoutThird(writing("New"), writing(BASE));
+        group.lostFromThird = message -> {
+            third.post(ActorKind.SNAPSHOTS, ActorKind.GROUP, new GroupMessage.Undecodable(1_000, "a new field"));
+            return message instanceof LogRpc.Matched;
+        };
+        assertThat(addThird()).hasMessageContaining("cannot read the group's snapshot");
+    }
+
+    @Test
+    void anUnreadableReplyInTheLogKeepsNoNodeFromJoining() {
+        beginWithoutThird(release("New", Place.REPLY, "Count~1"), writing(BASE));
+        add();
+        assertThat(addThird()).isNull();
     }
 }
