@@ -40,7 +40,9 @@ public record TypeHistory(Map<String, TypeFingerprint> adopted) {
     /**
      * The fields that one form would drop from another.
      *
-     * @param earlier how often the group has accepted a loss of this type
+     * @param own the release's form
+* @param stored the adopted form
+* @param earlier how often the group has accepted a loss of this type
      */
     public record Loss(TypeFingerprint own, TypeFingerprint stored, int earlier) {
 
