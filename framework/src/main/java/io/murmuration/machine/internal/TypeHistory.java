@@ -41,8 +41,8 @@ public record TypeHistory(Map<String, TypeFingerprint> adopted) {
      * The fields that one form would drop from another.
      *
      * @param own the release's form
-* @param stored the adopted form
-* @param earlier how often the group has accepted a loss of this type
+     * @param stored the adopted form
+     * @param earlier how often the group has accepted a loss of this type
      */
     public record Loss(TypeFingerprint own, TypeFingerprint stored, int earlier) {
 

@@ -137,7 +137,10 @@ public final class PlacementView {
         if (why == null) {
             return map.header().planning() ? "The latest changes have not been planned yet." : null;
         }
-        String failure = first(shard -> shard.failure() == null || (shard.move() == null && !shard.backingOff())
+        String failure = first(shard -> shard.failure() == null
+                        || (shard.move() == null
+                                && !shard.backingOff()
+                                && shard.failure().avoid() == null)
                 ? null
                 : " The last move of " + groups.apply(shard.number()) + " failed: "
                         + shard.failure().message());

@@ -288,6 +288,8 @@ final class PlacementMachineTest {
 
         pass(Duration.ofSeconds(1));
         assertThat(map.shard(0).releases("c")).isTrue();
+        apply(new Planned(0, 0, List.of(), List.of(), "A replica must move."));
+        assertThat(placement().why()).as("while the target is avoided").endsWith("The disk is full.");
     }
 
     @Test
