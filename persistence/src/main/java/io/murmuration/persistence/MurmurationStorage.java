@@ -7,6 +7,7 @@ import io.murmuration.persistence.disk.Disk;
 import io.murmuration.persistence.disk.LocalDisk;
 import io.murmuration.persistence.journal.JournalSettings;
 import io.murmuration.persistence.pekko.PekkoVersion;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -158,10 +159,22 @@ public final class MurmurationStorage implements Extension {
                     config.getBytes("murmuration.journal.segment-bytes"),
                     config.getBytes("murmuration.journal.queue-bytes"));
             Path folder = Path.of(config.getString("murmuration.data-dir"));
-            return Storage.open(disks.apply(new LocalDisk()), folder, config.getString("murmuration.node"), settings);
+            return Storage.open(
+                    disks.apply(new LocalDisk()),
+                    folder,
+                    config.getString("murmuration.node"),
+                    settings.fitting(volumeBytes(folder)));
         } catch (ConfigException | InvalidPathException e) {
             throw new StorageException("The storage configuration cannot be read (" + e.getMessage() + ").", e);
         }
+    }
+
+    private static long volumeBytes(Path folder) {
+        File directory = folder.resolve(Storage.JOURNAL_DIRECTORY).toFile().getAbsoluteFile();
+        while (!directory.exists() && directory.getParentFile() != null) {
+            directory = directory.getParentFile();
+        }
+        return directory.getTotalSpace();
     }
 
     private synchronized void close() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.persistence.journal.JournalSettings;
 import io.murmuration.persistence.journal.SegmentId;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -255,5 +256,13 @@ final class MurmurationStorageTest {
         public void onPersistFailure(Throwable cause, Object event, long sequenceNr) {
             probe.tell("failed " + cause.getMessage(), self());
         }
+    }
+
+    @Test
+    void segmentsShrinkOnlyOnASmallVolume() {
+        JournalSettings settings = JournalSettings.of(64 << 20, 0);
+        assertThat(settings.fitting(128 << 20).segmentBytes()).isEqualTo(2 << 20);
+        assertThat(settings.fitting(1L << 40)).isEqualTo(settings);
+        assertThat(settings.fitting(0)).isEqualTo(settings);
     }
 }

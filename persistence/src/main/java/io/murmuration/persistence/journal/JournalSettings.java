@@ -31,6 +31,7 @@ public record JournalSettings(
     /** Means half of the heap. The queue grows with the number of persistent actors, and must fit in memory. */
     public static final long QUEUE_BYTES_DEFAULT = 0;
 
+    private static final int SEGMENTS_PER_VOLUME = 64;
     private static final int GROUP_BYTES = 4 << 20;
     private static final int PREALLOCATED_BYTES = 1 << 20;
     private static final long MARK_INTERVAL_MILLIS = 500;
@@ -55,5 +56,19 @@ public record JournalSettings(
                 CRC32C::new,
                 () -> ThreadLocalRandom.current().nextLong(),
                 MARK_INTERVAL_MILLIS);
+    }
+
+    /** Keeps the newest and the spare segments from filling a small volume. A size of 0 is unknown. */
+    public JournalSettings fitting(long volumeBytes) {
+        long fitting =
+                volumeBytes == 0 ? segmentBytes : Math.max(PREALLOCATED_BYTES, volumeBytes / SEGMENTS_PER_VOLUME);
+        return new JournalSettings(
+                Math.min(segmentBytes, fitting),
+                queueBytes,
+                groupBytes,
+                preallocatedBytes,
+                checksums,
+                salts,
+                markIntervalMillis);
     }
 }
