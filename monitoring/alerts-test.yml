@@ -18,6 +18,10 @@ tests:
         values: 1x3 0x16
       - series: 'murmuration_replicas_with_finding{kind="cpu_starved",node="n1",job="murmuration",instance="n1"}'
         values: 2x7 0x12
+      - series: 'murmuration_replicas_with_finding{kind="disk_low",node="n1",job="murmuration",instance="n1"}'
+        values: 2x7 0x12
+      - series: 'murmuration_replicas_with_finding{kind="disk_full",node="n1",job="murmuration",instance="n1"}'
+        values: 2x7 0x12
       - series: 'murmuration_replicas_with_finding{kind="memory_full",node="n1",job="murmuration",instance="n1"}'
         values: 2x7 0x12
       - series: 'murmuration_replicas_with_finding{kind="forked",node="n1",job="murmuration",instance="n1"}'
@@ -70,6 +74,22 @@ tests:
             exp_annotations:
               summary: "n1 is starved of CPU."
               description: "Run murmuration explain on this node, and raise its CPU limit or its heap."
+      - {alertname: MurmurationDiskLow, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationDiskLow
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: disk_low, severity: warning}
+            exp_annotations:
+              summary: "n1 will soon have no disk space for more data."
+              description: "Run murmuration explain on this node. Delete data, or free or enlarge its volume."
+      - {alertname: MurmurationDiskFull, eval_time: 0m, exp_alerts: []}
+      - alertname: MurmurationDiskFull
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: murmuration, instance: n1, node: n1, kind: disk_full, severity: critical}
+            exp_annotations:
+              summary: "n1 has no disk space for more data."
+              description: "Run murmuration explain on this node. Delete data, or free or enlarge its volume."
       - {alertname: MurmurationMemoryFull, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationMemoryFull
         eval_time: 1m

@@ -223,6 +223,24 @@ groups:
           summary: "More than 1% of the fsyncs on {{ $labels.instance }} take over 100 ms."
           description: "Every command waits for an fsync. Use a faster or dedicated disk."
 
+      - alert: MurmurationDiskLow
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="disk_low"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="disk_low"} > 0)[4m:15s]) > 4
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} will soon have no disk space for more data."
+          description: "Run murmuration explain on this node. Delete data, or free or enlarge its volume."
+
+      - alert: MurmurationDiskFull
+        expr: |
+          max_over_time(murmuration_replicas_with_finding{kind="disk_full"}[2m]) > 0
+            and count_over_time((murmuration_replicas_with_finding{kind="disk_full"} > 0)[4m:15s]) > 4
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no disk space for more data."
+          description: "Run murmuration explain on this node. Delete data, or free or enlarge its volume."
+
       - alert: MurmurationDiskAlmostFull
         expr: |
           min_over_time(murmuration_disk_free_bytes[2m]) / max_over_time(murmuration_disk_capacity_bytes[2m]) < 0.1

@@ -218,7 +218,19 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *
          * @since 0.5.0
          */
-        UPGRADE_FAILED;
+        UPGRADE_FAILED,
+        /**
+         * This node's data volume will soon have no room for more data.
+         *
+         * @since 0.5.0
+         */
+        DISK_LOW,
+        /**
+         * This node's data volume has only its reserve left. Without a quorum that has room, the group refuses growth.
+         *
+         * @since 0.5.0
+         */
+        DISK_FULL;
 
         /**
          * Returns whether a problem of this kind concerns the replicas and their log, so that a rolling restart should
@@ -229,7 +241,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
          *     {@link #PROJECTION_LAGGING}, {@link #MEMORY_FULL}, {@link #CPU_STARVED}, {@link #KEYS_FULL},
          *     {@link #BACKLOG_FULL}, {@link #EFFECT_FAILING}, {@link #EFFECTS_DELAYED}, {@link #TIMERS_OVERDUE},
          *     {@link #UPGRADE_PENDING}, {@link #UPGRADE_FAILED}, {@link #UNREADABLE_VALUES}, {@link #INDEX_INVALID},
-         *     {@link #INDEX_BLOCKED}, {@link #UNDECLARED_DATA} and {@link #TIMERS_SET_ASIDE}
+         *     {@link #INDEX_BLOCKED}, {@link #DISK_LOW}, {@link #DISK_FULL}, {@link #UNDECLARED_DATA} and
+         *     {@link #TIMERS_SET_ASIDE}
          * @since 0.2.0
          */
         public boolean affectsReplication() {
@@ -251,6 +264,8 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
                         INDEX_INVALID,
                         INDEX_BLOCKED,
                         UNDECLARED_DATA,
+                        DISK_LOW,
+                        DISK_FULL,
                         CPU_STARVED -> false;
                 default -> true;
             };

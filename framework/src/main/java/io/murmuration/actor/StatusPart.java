@@ -5,6 +5,7 @@ import io.murmuration.core.apply.feed.FeedView;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.election.View;
 import io.murmuration.core.log.LogView;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.PeerNotices;
 import io.murmuration.core.snapshot.SnapshotsView;
@@ -70,11 +71,12 @@ public sealed interface StatusPart {
             String unreadable,
             MemoryView memory,
             @Nullable FeedView feed,
-            Folds folds)
+            Folds folds,
+            Disk disk)
             implements StatusPart {
 
         public OfMachine(long applied, int sessions, boolean hasState, boolean paused, ManagedView managed) {
-            this(applied, sessions, hasState, paused, managed, null, "", MemoryView.NONE, null, Folds.FINE);
+            this(applied, sessions, hasState, paused, managed, null, "", MemoryView.NONE, null, Folds.FINE, Disk.AMPLE);
         }
     }
 
@@ -87,6 +89,15 @@ public sealed interface StatusPart {
      */
     record Folds(boolean suspended, String diverged, String unchecked) {
         public static final Folds FINE = new Folds(false, "", "");
+    }
+
+    /**
+     * The node's disk space.
+     *
+     * @param sentence the problem and its remedy, or empty
+     */
+    record Disk(DiskLevel level, String sentence) {
+        public static final Disk AMPLE = new Disk(DiskLevel.AMPLE, "");
     }
 
     /** The part of Snapshots. */

@@ -31,6 +31,7 @@ public final class LogDriver {
     private final EvictionShares budget;
     private final EvictionShares.Part memory;
     private final LogDiskBudget.Part disk;
+    private DiskSpace.@Nullable Claim unsaved;
     private PeerNotices notices = PeerNotices.NONE;
     /** Null for a plain state. */
     private @Nullable ActivationComparisons comparisons;
@@ -56,6 +57,11 @@ public final class LogDriver {
         comparisons = new ActivationComparisons(turns, host);
     }
 
+    /** Makes the group heed the node's free disk space. Called before the first message. */
+    public void useDisk(DiskSpace space) {
+        unsaved = space.claim(DiskSpace.Use.JOURNAL, () -> host.toLog(new LogMessage.Wake()));
+    }
+
     /** Handles one message. An exception means that the whole replica must stop. */
     public void receive(LogMessage message) {
         long now = host.nanos();
@@ -70,6 +76,13 @@ public final class LogDriver {
         }
         if (disk.adjust(core.retainedBytes(), now)) {
             perform(core.shareDisk(disk.routineShare(), disk.limit(), now));
+        }
+        if (unsaved != null) {
+            // The entries may enlarge the next snapshot, and the one that replaces it.
+            unsaved.set(2 * core.bytesAfterSnapshot());
+            DiskSpace space = unsaved.space();
+            boolean exempt = comparisons == null && space.isExempt(core.snapshotBytes());
+            perform(core.diskIs(space.status().level(), exempt, space.snapshotNanos(), now));
         }
         long share = memory.adjust(core.chargedBytes());
         if (share != EvictionShares.UNCHANGED) {
@@ -86,6 +99,9 @@ public final class LogDriver {
     public void stop() {
         memory.leave();
         disk.leave();
+        if (unsaved != null) {
+            unsaved.release();
+        }
         if (comparisons != null) {
             comparisons.follow(0);
         }

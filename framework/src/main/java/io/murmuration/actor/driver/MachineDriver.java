@@ -63,6 +63,7 @@ public final class MachineDriver implements Port {
     private final @Nullable StateHashSchedule stateHashes;
     private final HashExchange exchange;
     private final ShrinkWatch shrinkage = new ShrinkWatch();
+    private DiskSpace.@Nullable Claim files;
     private boolean loggedSkipped;
     private boolean checkedRows;
     private long obsoleteUntil;
@@ -124,6 +125,11 @@ public final class MachineDriver implements Port {
         this.replies = new ReplySender(replica, host);
     }
 
+    /** Reserves disk space for compacting the table. Called before the first message. */
+    public void useDisk(DiskSpace space) {
+        files = space.claim(DiskSpace.Use.TABLES, () -> {});
+    }
+
     /** Called once, before any message. */
     public void start() {
         perform(core.start());
@@ -168,6 +174,9 @@ public final class MachineDriver implements Port {
         TableFailed failure = disk == null ? null : disk.failure();
         if (failure != null) {
             throw failure;
+        }
+        if (files != null && disk != null) {
+            files.set(disk.diskBytes());
         }
         if (!checkedRows && core.appliedState().managed().areRows()) {
             checkPendingValues();
@@ -233,8 +242,8 @@ public final class MachineDriver implements Port {
                 unreadable,
                 memory.view(),
                 feedView(),
-                new StatusPart.Folds(
-                        core.isSuspended(), exchange.sentence(), results == null ? "" : results.skipped()));
+                new StatusPart.Folds(core.isSuspended(), exchange.sentence(), results == null ? "" : results.skipped()),
+                files == null ? StatusPart.Disk.AMPLE : files.space().status());
     }
 
     private @Nullable FeedView feedView() {
@@ -280,6 +289,9 @@ public final class MachineDriver implements Port {
         scan.stop();
         values.stop();
         memory.leave();
+        if (files != null) {
+            files.release();
+        }
     }
 
     private List<Effect> decide(MachineMessage message) {

@@ -64,6 +64,8 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     private final NodeMemory memory;
     private final WakeTimer timer;
     private int abandoned;
+    private boolean tablesOnDisk;
+    private DiskSpace.@Nullable Claim nextSnapshot;
 
     /** The step for which a snapshot was requested last. */
     private @Nullable PurgeStep requestedFor;
@@ -84,7 +86,15 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     /** Must be called before the first message if the machine has entities. */
     public void useTables(TableSnapshots snapshots, SerialJobs.Background background) {
+        tablesOnDisk = snapshots.isOnDisk();
         tables = new TableTransfers(snapshots, core, this, host::nanos, background, memory.pool(MemoryUse.TRANSFERS));
+    }
+
+    /** Reserves disk space for the next snapshot. Called before the first message, and after {@link #useTables}. */
+    public void useDisk(DiskSpace space) {
+        Held held = core.newest();
+        nextSnapshot = space.claim(DiskSpace.Use.SNAPSHOTS, () -> {});
+        nextSnapshot.set(held == null || tablesOnDisk ? 0 : held.size());
     }
 
     private TableTransfers tables() {
@@ -106,8 +116,11 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         perform(decide(message, host.nanos()));
     }
 
-    /** Releases its part of the memory budget. */
+    /** Releases its part of the memory budget and of the disk's reserve. */
     public void stop() {
+        if (nextSnapshot != null) {
+            nextSnapshot.release();
+        }
         if (tables != null) {
             tables.stop();
         }
@@ -292,6 +305,9 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
                         effect.last(),
                         effect.bytes().size());
         saving = tables == null ? null : effect.bytes();
+        if (nextSnapshot != null) {
+            nextSnapshot.set(effect.bytes().size());
+        }
         storage.save(effect);
     }
 
@@ -310,6 +326,10 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     @Override
     public void importChunk(Effect.Import effect) {
+        if (tablesOnDisk && nextSnapshot != null && nextSnapshot.space().isFilledBy(effect.end())) {
+            // A failed write of the journal would stop every group of the node.
+            throw TableFailed.disk("No space left on device for the rest of a download", null);
+        }
         tables().write(effect);
     }
 

@@ -21,6 +21,7 @@ import io.murmuration.actor.driver.ReplicaLifecycle;
 import io.murmuration.actor.replica.ElectionActor;
 import io.murmuration.actor.replica.LogActor;
 import io.murmuration.actor.replica.MachineActor;
+import io.murmuration.actor.replica.NodeDiskSpace;
 import io.murmuration.actor.replica.NodeHandlerSlots;
 import io.murmuration.actor.replica.NodeLinkWindows;
 import io.murmuration.actor.replica.NodeLogDiskBudget;
@@ -197,6 +198,7 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
                         lean.with(journal),
                         NodeLinkWindows.of(context.actor().getSystem()),
                         NodeLogDiskBudget.of(context.actor().getSystem()),
+                        NodeDiskSpace.of(context.actor().getSystem()),
                         context.codec(),
                         context.group().machine().options(),
                         state.withoutState()),

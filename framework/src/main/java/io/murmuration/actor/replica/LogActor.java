@@ -4,6 +4,7 @@ import io.murmuration.GroupSettings;
 import io.murmuration.actor.ActorProgress;
 import io.murmuration.actor.LogMessage;
 import io.murmuration.actor.ReplicaRefs;
+import io.murmuration.actor.driver.DiskSpace;
 import io.murmuration.actor.driver.LogDiskBudget;
 import io.murmuration.actor.driver.LogDriver;
 import io.murmuration.actor.metrics.GroupRecorder;
@@ -35,6 +36,7 @@ public final class LogActor {
             ReplicaContext context,
             LinkWindows links,
             LogDiskBudget disk,
+            DiskSpace space,
             Codec codec,
             MachineOptions options,
             boolean machineWithoutState) {
@@ -73,6 +75,7 @@ public final class LogActor {
                             delay -> timers.startSingleTimer(new LogMessage.Wake(), delay));
                     lean.recorder().commitRecovered(core.commit());
                     LogDriver driver = new LogDriver(lean.replica(), core, lean.memory(), disk, host);
+                    driver.useDisk(space);
                     if (options.entities()) {
                         NodeTables tables = NodeTables.of(actor.getSystem());
                         driver.holdEntities(tables.comparisons(), tables.acceptsMissingHashes(lean.group()));

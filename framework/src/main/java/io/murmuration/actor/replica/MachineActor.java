@@ -60,6 +60,7 @@ public final class MachineActor {
                     MachineDriver driver = new MachineDriver(
                             context.replica(), core, context.memory(), scans, host, hashing, copying, effects);
                     core.appliedState().evaluator().reportTo(refs.folds(), false);
+                    driver.useDisk(NodeDiskSpace.of(actor.getSystem()));
                     driver.start();
                     return running(
                             driver,

@@ -1,6 +1,7 @@
 package io.murmuration.actor.replica;
 
 import com.typesafe.config.Config;
+import io.murmuration.actor.driver.DiskSpace;
 import io.murmuration.actor.driver.LogDiskBudget;
 import io.murmuration.actor.memory.MemoryExtension;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -18,21 +19,20 @@ public final class NodeLogDiskBudget implements Extension {
 
     private final LogDiskBudget budget;
 
-    private NodeLogDiskBudget(Config config) {
+    private NodeLogDiskBudget(Config config, DiskSpace space) {
         long bytes = config.getBytes(KEY);
         if (bytes != 0 && bytes < LogDiskBudget.SHARE_BYTES_MIN) {
             throw new IllegalArgumentException(
                     KEY + " is " + bytes + "; it must be at least 1 MiB, or 0 for a default that fits the volume.");
         }
-        budget = new LogDiskBudget(bytes == 0 ? defaultBytes(config) : bytes);
+        long configured = bytes == 0 ? defaultBytes(config) : bytes;
+        budget = new LogDiskBudget(() -> Math.min(configured, space.logBytesMax()));
     }
 
     private static long defaultBytes(Config config) {
-        boolean embedded = config.getString("murmuration.journal-plugin").equals("murmuration.journal")
-                && config.hasPath("murmuration.data-dir");
         return defaultBytes(
                 Runtime.getRuntime().maxMemory(),
-                embedded ? DataVolume.bytes(config) : 0,
+                DataVolume.holdsJournal(config) ? DataVolume.bytes(config) : 0,
                 config.getBytes(MemoryExtension.LOGS_KEY));
     }
 
@@ -52,7 +52,7 @@ public final class NodeLogDiskBudget implements Extension {
 
         @Override
         public NodeLogDiskBudget createExtension(ActorSystem<?> system) {
-            return new NodeLogDiskBudget(system.settings().config());
+            return new NodeLogDiskBudget(system.settings().config(), NodeDiskSpace.of(system));
         }
     }
 }

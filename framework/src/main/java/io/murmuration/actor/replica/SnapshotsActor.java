@@ -254,6 +254,7 @@ public final class SnapshotsActor {
                                 throw new IllegalStateException(why);
                             }));
                 }
+                driver.useDisk(NodeDiskSpace.of(Adapter.toTyped(getContext().getSystem())));
                 waiters = new SnapshotWaiters(context, driver, this::read, leases);
             }
         }

@@ -22,6 +22,7 @@ import io.murmuration.core.election.View;
 import io.murmuration.core.log.FollowerView;
 import io.murmuration.core.log.LogView;
 import io.murmuration.core.model.ClientRpc.Refusal;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Notice;
 import io.murmuration.core.model.Peer;
@@ -110,6 +111,7 @@ public final class Explainer {
         machine();
         folds();
         managed();
+        disk();
         memory().shortages().forEach(cause -> own(Kind.MEMORY_FULL, cause));
         SnapshotsView snapshots = replies.snapshots();
         if (snapshots != null && snapshots.incoming() != null) {
@@ -236,6 +238,15 @@ public final class Explainer {
         }
         if (!folds.unchecked().isEmpty()) {
             own(Kind.REPLAY_UNCHECKED, folds.unchecked());
+        }
+    }
+
+    private void disk() {
+        StatusPart.OfMachine machine = replies.machine();
+        if (machine != null && machine.disk().level() != DiskLevel.AMPLE) {
+            own(
+                    machine.disk().level() == DiskLevel.LOW ? Kind.DISK_LOW : Kind.DISK_FULL,
+                    machine.disk().sentence());
         }
     }
 

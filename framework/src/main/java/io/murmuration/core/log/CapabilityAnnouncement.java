@@ -1,5 +1,6 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.FeatureLevel;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What a follower announces in {@link io.murmuration.core.model.LogRpc.TypesKnown}. Everything travels in that
@@ -22,6 +24,7 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
     private static final String SETTING = "setting:";
     private static final String YIELDS = "yields-to";
 
+    private static final String DISK = "disk";
     private static final String LEVEL = "feature-level=";
     private static final Pattern LEVEL_NAME = Pattern.compile(LEVEL + "[0-9]{1,9}");
 
@@ -76,6 +79,20 @@ record CapabilityAnnouncement(Set<String> names, int featureLevel, int machineVe
         Map<String, String> all = new HashMap<>(settings);
         all.put(YIELDS, release);
         return new CapabilityAnnouncement(names, featureLevel, machineVersion, all);
+    }
+
+    DiskLevel disk() {
+        return Stream.of(DiskLevel.values())
+                .filter(level -> level.name().equals(settings.get(DISK)))
+                .findFirst()
+                .orElse(DiskLevel.AMPLE);
+    }
+
+    /** Adds a disk level to the result of {@link #toNames}. */
+    static Set<String> withDisk(Set<String> announced, DiskLevel level) {
+        Set<String> all = new HashSet<>(announced);
+        all.add(SETTING + DISK + "=" + level.name());
+        return all;
     }
 
     /** The set to send; empty if there is nothing to announce. */

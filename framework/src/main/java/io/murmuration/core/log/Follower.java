@@ -326,6 +326,14 @@ final class Follower {
         }
     }
 
+    /** Announces a new disk level at once, and soon again, because the message may be lost or overtaken. */
+    void diskChanged(long now) {
+        if (leader != null && leaderReported) {
+            announce(leader, now);
+            typesAt = now + state.settings().timeoutNanos();
+        }
+    }
+
     private void announce(String node, long now) {
         announced = true;
         if (!state.announcement().isEmpty()) {

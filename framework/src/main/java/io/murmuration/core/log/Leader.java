@@ -9,6 +9,8 @@ import io.murmuration.core.model.ClientRpc.ReadIndex;
 import io.murmuration.core.model.ClientRpc.ReadRefused;
 import io.murmuration.core.model.ClientRpc.Refusal;
 import io.murmuration.core.model.ClientRpc.Refused;
+import io.murmuration.core.model.DiskLevel;
+import io.murmuration.core.model.DiskShortage;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
@@ -69,6 +71,7 @@ final class Leader {
     private final Rollout rollout;
     private final PromotionGate promotion;
     private final SettingsCheck settings;
+    private final DiskQuorum disks;
     private final Epoch epoch;
     private final long term;
     private final long noOp;
@@ -109,6 +112,7 @@ final class Leader {
         this.epoch = Epoch.begin(state.self(), term, state.tail().last(), at.nanos(), at.millis());
         this.replication = new Replication(state, epoch, at.nanos());
         this.settings = new SettingsCheck(state, term);
+        this.disks = new DiskQuorum(state, replication, at.nanos());
         if (state.hasLineage()) {
             state.forks().leads(epoch);
         }
@@ -336,6 +340,12 @@ final class Leader {
             coordinator.stay(node, message, at.nanos());
         } else if (rollout.wouldReturn(adminRequest.to())) {
             deduplicator.rule(node, message.which(), rollout.declined(adminRequest.to()));
+        } else if (disks.wouldReturn(adminRequest.to(), at.nanos())) {
+            deduplicator.rule(
+                    node,
+                    message.which(),
+                    new AdminResponse.Declined(
+                            "The disk of " + adminRequest.to() + " is full. Free some space, or choose another node."));
         } else {
             transfer.ordered(node, message, adminRequest, at.nanos());
         }
@@ -409,6 +419,10 @@ final class Leader {
                 return;
             }
             folds.began(state.tail().lastIndex() + 1, now);
+            DiskShortage shortage = disks.shortage(now);
+            if (shortage.limitsGrowth()) {
+                state.requireDryRuns();
+            }
             if (!state.dryRuns() || state.members().featureLevel() < FeatureLevel.MANAGED_STATE) {
                 append(takeBatch(replication.throttle().batchBytes(now), room, now), now);
             } else if (dryRun.isWaiting() || rollout.holdsBack() || promotion.holdsBack()) {
@@ -425,7 +439,8 @@ final class Leader {
                 long bytesMax = replication.throttle().batchBytes(now);
                 List<Entry> next = proposals.peek(
                         state.tail().lastIndex(), term, bytesMax, Math.min(room, DryRunGate.ENTRIES_MAX));
-                state.emit(new Effect.RunDry(dryRun.request(next, rollout.voters(now))));
+                state.emit(new Effect.RunDry(
+                        dryRun.request(next, rollout.voters(now)).under(shortage)));
                 dryRun.expectBy(
                         Deadline.after(now, DRY_RUN_TIMEOUTS * state.settings().timeoutNanos()));
             }
@@ -495,6 +510,8 @@ final class Leader {
             activation.gate().announced(from, known.sequence(), now);
             activation.announced(from, new Support(announcement.featureLevel(), announcement.machineVersion()), now);
             settings.announced(from, announcement.settings());
+            disks.announced(from, announcement.disk());
+            rollout.avoid(disks.votersAt(DiskLevel.EXHAUSTED));
         } else if (message instanceof LogRpc.ReleaseChecked checked) {
             promotion.checked(from, checked);
             coordinator.step(now);
@@ -661,6 +678,9 @@ final class Leader {
         coordinator.step(now);
         activation.step(now);
         transfer.advanced(now);
+        if (disks.givesWay(now)) {
+            transfer.toBest(now);
+        }
         if (state.commit() > before && state.members().deleted()) {
             replication.tellAll(now);
             state.reportIfDeleted();

@@ -1,5 +1,6 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
@@ -36,6 +37,7 @@ final class LogState {
     private final ForkCheck forks;
     private final MetadataWrites metadata;
     private final LogLimits limits = new LogLimits(this);
+    private final DiskPressure disk = new DiskPressure(this);
     private final JournalReads reads = new JournalReads(this);
     private final LogMemoryPolicy memoryPolicy = new LogMemoryPolicy(this);
     private List<Effect> effects = new ArrayList<>();
@@ -80,13 +82,19 @@ final class LogState {
 
     /** What this node announces to each leader; see {@link CapabilityAnnouncement}. */
     Set<String> announcement() {
-        return announcement;
+        return disk.level() == DiskLevel.AMPLE
+                ? announcement
+                : CapabilityAnnouncement.withDisk(announcement, disk.level());
     }
 
     /** Tells later leaders that a release cannot read this node's results. */
     void yieldTo(String release) {
         announcement = Set.copyOf(
                 CapabilityAnnouncement.of(settings).yieldingTo(release).toNames());
+    }
+
+    DiskPressure disk() {
+        return disk;
     }
 
     LogLimits limits() {

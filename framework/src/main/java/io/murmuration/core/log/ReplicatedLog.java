@@ -6,6 +6,7 @@ import io.murmuration.core.model.ClientRpc.Open;
 import io.murmuration.core.model.ClientRpc.Outcome;
 import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.ReadIndex;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
@@ -353,6 +354,30 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
+    /**
+     * Reports the node's disk space. Once called, it must follow each message.
+     *
+     * @param exempt whether the group is so small that it may always grow
+     * @param snapshotNanos roughly how long the snapshots of all groups on the node take
+     */
+    public List<Effect> diskIs(DiskLevel level, boolean exempt, long snapshotNanos, long now) {
+        if (state.disk().update(level, exempt, snapshotNanos, now) && leader == null) {
+            follower.diskChanged(now);
+        }
+        return state.takeEffects();
+    }
+
+    /** {@return the size of the newest durable snapshot as it is sent, or 0} */
+    public long snapshotBytes() {
+        Held held = state.prefix().held();
+        return held == null ? 0 : held.size();
+    }
+
+    /** {@return the size of the entries that no snapshot includes} */
+    public long bytesAfterSnapshot() {
+        return state.tail().bytesAfter(Math.min(snapshot(), state.applied()));
+    }
+
     /** Handles the result of {@link Effect.Read}, which has no entries if the read has failed. */
     public List<Effect> entriesRead(long number, List<Entry> entries, @Nullable String failure, long now) {
         state.reads().ended(number, entries, failure, now);
@@ -475,6 +500,7 @@ public final class ReplicatedLog {
                 state.durability().writeDeadline(), state.metadata().wakeAt());
         at = Deadline.earlier(at, state.reads().wakeAt());
         at = Deadline.earlier(at, state.folded().wakeAt());
+        at = Deadline.earlier(at, state.disk().wakeAt());
         at = Deadline.earlier(at, state.applyTurn().wakeAt());
         return leader == null ? at : Deadline.earlier(at, leader.wakeAt());
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ final class Rollout {
     private final Map<Peer, Release> releases = new TreeMap<>();
 
     private List<Peer> yielding = List.of();
+    private List<Peer> avoided = List.of();
     private long heldSince = Deadline.NEVER;
     private long retryAt = Deadline.NEVER;
     private long askAt;
@@ -75,8 +77,23 @@ final class Rollout {
                 .toList();
         if (!current.equals(yielding)) {
             yielding = current;
-            state.emit(new Effect.HandOver(term, new HandOverStep.Yielding(current)));
+            reportYielding();
         }
+    }
+
+    /** Names the voters that would return the leadership for another reason than their release. */
+    void avoid(List<Peer> voters) {
+        if (!voters.equals(avoided)) {
+            avoided = voters;
+            reportYielding();
+        }
+    }
+
+    private void reportYielding() {
+        state.emit(new Effect.HandOver(
+                term,
+                new HandOverStep.Yielding(
+                        Stream.concat(yielding.stream(), avoided.stream()).toList())));
     }
 
     /** Whether a node would return the leadership at once. */

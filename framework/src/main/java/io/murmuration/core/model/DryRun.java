@@ -14,8 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param continues whether the log ends with the entries of the previous result
  * @param mayPrepend whether the result may ask for another entry first
  * @param voters what the other voters can read
+ * @param disk how short of disk space the group is
  */
-public record DryRun(long number, List<Entry> entries, boolean continues, boolean mayPrepend, VoterTypes voters) {
+public record DryRun(
+        long number, List<Entry> entries, boolean continues, boolean mayPrepend, VoterTypes voters, DiskShortage disk) {
+
+    /** A request in a group that has enough disk space. */
+    public DryRun(long number, List<Entry> entries, boolean continues, boolean mayPrepend, VoterTypes voters) {
+        this(number, entries, continues, mayPrepend, voters, DiskShortage.NONE);
+    }
 
     /** A request in a group whose voters run the same release. */
     public DryRun(long number, List<Entry> entries, boolean continues, boolean mayPrepend) {
@@ -28,6 +35,10 @@ public record DryRun(long number, List<Entry> entries, boolean continues, boolea
 
     public DryRun {
         entries = List.copyOf(entries);
+    }
+
+    public DryRun under(DiskShortage shortage) {
+        return shortage.equals(disk) ? this : new DryRun(number, entries, continues, mayPrepend, voters, shortage);
     }
 
     /** {@return the index of the end of the log} */

@@ -15,6 +15,7 @@ import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.StoreMessage.Owner;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.driver.DiskSpace;
 import io.murmuration.actor.driver.LogDiskBudget;
 import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.actor.transport.RemoteSender;
@@ -72,6 +73,7 @@ class LogActorTest {
             context(otherLog.ref(), askersGateway.ref()),
             new LinkWindows(),
             new LogDiskBudget(Long.MAX_VALUE),
+            new DiskSpace(0),
             new TestCodec(),
             Till.machine().options(),
             false));
@@ -329,6 +331,7 @@ class LogActorTest {
                 context(far.getRef(), askersGateway.ref()),
                 new LinkWindows(),
                 new LogDiskBudget(Long.MAX_VALUE),
+                new DiskSpace(0),
                 new TestCodec(),
                 Till.machine().options(),
                 false));

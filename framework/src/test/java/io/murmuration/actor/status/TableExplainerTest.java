@@ -12,6 +12,7 @@ import io.murmuration.actor.memory.MemoryView;
 import io.murmuration.actor.table.TableEngine.CacheUse;
 import io.murmuration.core.apply.leader.ManagedView;
 import io.murmuration.core.apply.schema.SchemaFinding;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.snapshot.SnapshotsView;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,6 +31,10 @@ class TableExplainerTest {
     }
 
     private Explanation explained(TableView table) {
+        return explained(table, StatusPart.Disk.AMPLE);
+    }
+
+    private Explanation explained(TableView table, StatusPart.Disk space) {
         StatusReplies replies = situation.replies();
         return Explainer.explain(replies.with(new StatusPart.OfMachine(
                 replies.machine().applied(),
@@ -41,7 +46,8 @@ class TableExplainerTest {
                 "",
                 MemoryView.NONE,
                 null,
-                StatusPart.Folds.FINE)));
+                StatusPart.Folds.FINE,
+                space)));
     }
 
     private String message(TableView table, Kind kind) {
@@ -120,5 +126,15 @@ class TableExplainerTest {
 
         assertThat(message(HEAP, Kind.SNAPSHOT_FAILED)).contains("murmuration.entities.storage = disk");
         assertThat(message(disk(false), Kind.SNAPSHOT_FAILED)).endsWith("or its memory limit.");
+    }
+
+    @Test
+    void aShortageOfDiskSpaceIsReportedAndHoldsNoRestartUp() {
+        Explanation low = explained(HEAP, new StatusPart.Disk(DiskLevel.LOW, "Low."));
+        Explanation full = explained(HEAP, new StatusPart.Disk(DiskLevel.EXHAUSTED, "Full."));
+
+        assertThat(low.findings()).map(Finding::kind).containsExactly(Kind.DISK_LOW);
+        assertThat(full.findings()).map(Finding::kind).containsExactly(Kind.DISK_FULL);
+        assertThat(List.of(low, full)).allMatch(Explanation::replicatesWell);
     }
 }

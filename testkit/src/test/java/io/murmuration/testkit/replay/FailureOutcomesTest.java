@@ -7,6 +7,7 @@ import io.murmuration.core.apply.leader.FailureCause;
 import io.murmuration.core.apply.leader.Origin;
 import io.murmuration.core.apply.leader.RefusalOutcome;
 import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.VoterTypes;
@@ -119,8 +120,8 @@ final class FailureOutcomesTest {
     private static String instructionFor(FailureCause cause) {
         return switch (cause) {
             case BACKLOG_FULL -> "emit other, send c, send c";
+            case NO_MEMORY, NO_DISK_SPACE -> "fill text 3";
             case KEYS_FULL, UPGRADE_PENDING, RELEASES_DIFFER, UNREADABLE_ENTITY -> "reply done";
-            case NO_MEMORY -> "fill text 3";
             case INDEX_NOT_READY -> "texts";
             case SENT_TOO_LARGE -> "send c > *5000";
             case UNREADABLE -> "timer t 0 > unreadable";
@@ -145,6 +146,8 @@ final class FailureOutcomesTest {
         leader.beforeDryRun = payload -> {
             if (cause == FailureCause.NO_MEMORY && Lines.of(payload).contains(marker)) {
                 leader.fillHeap(130);
+            } else if (cause == FailureCause.NO_DISK_SPACE && Lines.of(payload).contains(marker)) {
+                leader.disk = DiskLevel.EXHAUSTED;
             } else if (cause == FailureCause.RELEASES_DIFFER
                     && Lines.of(payload).contains(marker)) {
                 var other = new VoterTypes.Voter("n2", leader.application.codec.types(), Set.of(), true);
@@ -220,6 +223,7 @@ final class FailureOutcomesTest {
                 leader.elect();
             }
             case NO_MEMORY -> leader.fillHeap(0);
+            case NO_DISK_SPACE -> leader.disk = DiskLevel.AMPLE;
             case UNREADABLE_ENTITY -> leader.withhold();
             case RELEASES_DIFFER -> leader.voters = VoterTypes.EQUAL;
             case INDEX_NOT_READY -> leader.activate(FeatureLevel.LATEST, 1);

@@ -12,6 +12,8 @@ import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.DiskLevel;
+import io.murmuration.core.model.DiskShortage;
 import io.murmuration.core.model.DryRun;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Encodings;
@@ -64,6 +66,7 @@ final class LeaderScript {
     Consumer<Payload> beforeDryRun = payload -> {};
 
     VoterTypes voters = VoterTypes.EQUAL;
+    DiskLevel disk = DiskLevel.AMPLE;
 
     long session;
     long sequence;
@@ -271,7 +274,8 @@ final class LeaderScript {
                 .mapToObj(at -> entry(at, queue.get(at)))
                 .toList();
         replica.dryRun = null;
-        replica.tell(new MachineMessage.RunDry(new DryRun(log.entries.size(), batch, continues, true, voters)));
+        replica.tell(new MachineMessage.RunDry(
+                new DryRun(log.entries.size(), batch, continues, true, voters, new DiskShortage(disk, List.of("n1")))));
         continues = true;
         DryRun.Result result = replica.dryRun;
         if (result.first() != null) {

@@ -33,14 +33,16 @@ final class Admission {
     private final Blueprint<?> blueprint;
     private final SentCommands sent;
     private final GrowthCheck growth;
+    private final DiskCheck disk;
     private final BacklogCheck backlog;
 
     /** The state is the speculative one, before each change. */
-    Admission(AppliedState<?> state, SentCommands sent, GrowthCheck growth) {
+    Admission(AppliedState<?> state, SentCommands sent, GrowthCheck growth, DiskCheck disk) {
         this.state = state;
         this.blueprint = state.blueprint();
         this.sent = sent;
         this.growth = growth;
+        this.disk = disk;
         this.backlog = new BacklogCheck(state, sent);
     }
 
@@ -77,12 +79,18 @@ final class Admission {
         if (refusal == null && !proposed) {
             refusal = growth.checkWork(state, next, change);
         }
+        if (refusal == null) {
+            refusal = disk.check(next, change);
+        }
         return refusal == null ? checkFormats(next, change) : refusal;
     }
 
     /** Returns why the next rows of an index cannot be built, or null. */
     @Nullable
     String checkBuild(SchemaChange step, long index) {
+        if (disk.isShort()) {
+            return "It continues when the group has disk space for it. " + disk.remedy();
+        }
         try {
             String why = growth.checkBuild(
                     state, Objects.requireNonNull(state.schema()).evaluate(step, index));

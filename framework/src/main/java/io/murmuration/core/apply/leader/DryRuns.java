@@ -217,6 +217,7 @@ final class DryRuns {
             return next.after(first);
         }
         Map<Long, Payload> replaced = new LinkedHashMap<>();
+        speculative.disk.limit(next.disk());
         TableMemory memory = TableMemory.of(committed.state());
         long usedMax = memory.usedBytes() + Machine.SLICE_ROW_BYTES;
         long heapMax = HeapData.of(speculative.state) + Machine.SLICE_HEAP_BYTES;

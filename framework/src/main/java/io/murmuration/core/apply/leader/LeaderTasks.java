@@ -187,7 +187,7 @@ public final class LeaderTasks {
         if (relations != null) {
             request.voters().silent().forEach(relations::forget);
         }
-        dryRuns.requested(withheld.withoutReporters(request, state));
+        dryRuns.requested(withheld.withoutReporters(request, state).under(request.disk()));
     }
 
     /** The job of {@link LeaderPort#copy} has ended. Returns the Machine's effects, because folding resumes. */

@@ -23,6 +23,7 @@ final class SpeculativeState {
     private static final long REPLY_BYTES_MAX = 32 << 10;
 
     final AppliedState<?> state;
+    final DiskCheck disk;
 
     /** Whether the application's state is mutable, so that a fold that is refused may have changed it. */
     final boolean mutable;
@@ -54,7 +55,8 @@ final class SpeculativeState {
         // It answers no caller, so it need not recognize a retry by its contents.
         this.applier = new EntryApplier(copy, command -> 0);
         this.growth = new GrowthCheck(room, copy.blueprint().machine().options());
-        this.admission = new Admission(copy, sent, growth);
+        this.disk = new DiskCheck(copy);
+        this.admission = new Admission(copy, sent, growth, disk);
         this.results = new ResultWriter(copy);
         this.upgrades = new Upgrades(copy, results);
         this.port = port;

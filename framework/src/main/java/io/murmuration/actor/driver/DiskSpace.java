@@ -1,0 +1,202 @@
+package io.murmuration.actor.driver;
+
+import io.murmuration.actor.StatusPart;
+import io.murmuration.core.model.DiskLevel;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+/**
+ * Compares the free space of a node's volumes with the reserve that its replicas need to delete, take snapshots and
+ * compact. It goes by what the file system reports, so the files of other programs count too. Thread-safe.
+ */
+public final class DiskSpace {
+
+    /** A margin holds a small log with its spare segments, or what is written until a leader learns of a shortage. */
+    private static final long MARGIN_BYTES_MAX = 256 << 20;
+
+    private static final int MARGINS_PER_VOLUME = 16;
+
+    /** A small table is compacted as a whole, and a large one a few files at a time. */
+    private static final long TABLE_REWRITE_BYTES_MAX = 1L << 30;
+
+    private static final long NODE_REWRITE_BYTES_MAX = 4L << 30;
+    private static final long SNAPSHOT_NANOS_PER_BYTE = 100;
+    private static final long SNAPSHOT_NANOS_PER_REPLICA = 20_000_000;
+
+    /** The parts of a data directory, each of which may have a volume of its own. */
+    public enum Use {
+        JOURNAL,
+        SNAPSHOTS,
+        TABLES
+    }
+
+    /** A file system. Its size is 0 if it is unknown. */
+    public record Volume(long totalBytes, long freeBytes) {
+        long marginBytes() {
+            return Math.min(MARGIN_BYTES_MAX, totalBytes / MARGINS_PER_VOLUME);
+        }
+    }
+
+    private final long fixedReserveBytes;
+    private final Set<Claim> claims = new LinkedHashSet<>();
+    private volatile StatusPart.Disk status = StatusPart.Disk.AMPLE;
+    private volatile Volume tables = new Volume(0, 0);
+    private volatile long logBytesMax = Long.MAX_VALUE;
+    private volatile long exemptBytes;
+    private volatile long snapshotNanos;
+
+    /** @param fixedReserveBytes the reserve, or 0 to derive it from the data */
+    public DiskSpace(long fixedReserveBytes) {
+        this.fixedReserveBytes = fixedReserveBytes;
+    }
+
+    /** What one replica may have to write before it can free anything. */
+    final class Claim {
+        private final Use use;
+        private final Runnable levelChanged;
+        private volatile long bytes;
+
+        private Claim(Use use, Runnable levelChanged) {
+            this.use = use;
+            this.levelChanged = levelChanged;
+        }
+
+        void set(long needed) {
+            bytes = needed;
+        }
+
+        DiskSpace space() {
+            return DiskSpace.this;
+        }
+
+        void release() {
+            synchronized (DiskSpace.this) {
+                claims.remove(this);
+            }
+        }
+    }
+
+    synchronized Claim claim(Use use, Runnable levelChanged) {
+        Claim claim = new Claim(use, levelChanged);
+        claims.add(claim);
+        return claim;
+    }
+
+    /** Takes a new measurement of all volumes. */
+    public synchronized void measured(Map<Use, Volume> volumes) {
+        StatusPart.Disk worst = StatusPart.Disk.AMPLE;
+        Map<Use, Long> needs = new EnumMap<>(Use.class);
+        volumes.keySet().forEach(use -> needs.put(use, neededFor(use)));
+        long replicas = Math.max(1, claimed(Use.JOURNAL).count());
+        for (Map.Entry<Use, Volume> each : volumes.entrySet()) {
+            Volume volume = each.getValue();
+            if (volume.totalBytes() == 0) {
+                continue;
+            }
+            // Volumes of equal size count as one, which errs on the safe side.
+            long needed = volumes.entrySet().stream()
+                    .filter(other -> fixedReserveBytes == 0 && other.getValue().totalBytes() == volume.totalBytes())
+                    .mapToLong(other -> needs.getOrDefault(other.getKey(), 0L))
+                    .sum();
+            long refill = 0;
+            switch (each.getKey()) {
+                case JOURNAL -> logBytesMax = Math.max(volume.marginBytes(), (volume.freeBytes() - needed) / 2);
+                case SNAPSHOTS -> exemptBytes = volume.marginBytes() / 4 / replicas;
+                case TABLES -> {
+                    tables = volume;
+                    refill = fixedReserveBytes == 0 ? claimed(Use.TABLES).max().orElse(0) : 0;
+                }
+            }
+            StatusPart.Disk own = judge(volume, needed, refill);
+            worst = worst.level().reaches(own.level()) ? worst : own;
+        }
+        snapshotNanos =
+                SNAPSHOT_NANOS_PER_BYTE * needs.getOrDefault(Use.SNAPSHOTS, 0L) + SNAPSHOT_NANOS_PER_REPLICA * replicas;
+        boolean changed = worst.level() != status.level();
+        status = worst;
+        if (changed) {
+            claims.forEach(claim -> claim.levelChanged.run());
+        }
+    }
+
+    private LongStream claimed(Use use) {
+        return claims.stream().filter(claim -> claim.use == use).mapToLong(claim -> claim.bytes);
+    }
+
+    private long neededFor(Use use) {
+        return use == Use.TABLES
+                ? Math.min(
+                        NODE_REWRITE_BYTES_MAX,
+                        claimed(use)
+                                .map(bytes -> Math.min(bytes, TABLE_REWRITE_BYTES_MAX))
+                                .sum())
+                : claimed(use).sum();
+    }
+
+    private StatusPart.Disk judge(Volume volume, long needed, long refillBytes) {
+        long margin = fixedReserveBytes == 0 ? volume.marginBytes() : fixedReserveBytes / 2;
+        long reserve = needed + 2 * margin;
+        long free = volume.freeBytes();
+        if (isBelow(DiskLevel.FULL, free, reserve, margin)) {
+            return describe(
+                    isBelow(DiskLevel.EXHAUSTED, free, reserve - margin, margin) ? DiskLevel.EXHAUSTED : DiskLevel.FULL,
+                    free,
+                    reserve,
+                    "Unless a quorum of other members has room, commands that add data are refused.");
+        } else if (isBelow(DiskLevel.LOW, free, reserve + reserve / 2, margin)) {
+            return describe(DiskLevel.LOW, free, reserve, "It will soon have no room for more data.");
+        } else if (isBelow(DiskLevel.LOW, free, refillBytes + margin, margin)) {
+            return describe(
+                    DiskLevel.LOW,
+                    free,
+                    reserve,
+                    "A refill would find no room for a second copy of its largest entity store.");
+        }
+        return StatusPart.Disk.AMPLE;
+    }
+
+    /** A level ends somewhat above its threshold, so that it does not change with every write. */
+    private boolean isBelow(DiskLevel level, long free, long threshold, long margin) {
+        return free < threshold + (status.level().reaches(level) ? margin / 4 : 0);
+    }
+
+    private static StatusPart.Disk describe(DiskLevel level, long free, long reserve, String consequence) {
+        return new StatusPart.Disk(
+                level,
+                String.format(
+                        Locale.ROOT,
+                        "This node's data volume has %,d MiB free, and reserves %,d MiB for deleting, snapshots and"
+                                + " compaction. %s Delete data, or free or enlarge the volume.",
+                        free >> 20,
+                        reserve >> 20,
+                        consequence));
+    }
+
+    public StatusPart.Disk status() {
+        return status;
+    }
+
+    /** The room for all logs. Refused commands are logged too, so the logs must shrink with the free space. */
+    public long logBytesMax() {
+        return logBytesMax;
+    }
+
+    /** Whether a plain state is so small that all such states together fit into a margin. */
+    boolean isExempt(long snapshotBytes) {
+        return snapshotBytes <= exemptBytes;
+    }
+
+    long snapshotNanos() {
+        return snapshotNanos;
+    }
+
+    /** Whether the download of a table is about to take the journal's last space. */
+    boolean isFilledBy(long downloadedBytes) {
+        Volume volume = tables;
+        return volume.freeBytes() < Math.min(volume.marginBytes() / 2, downloadedBytes);
+    }
+}

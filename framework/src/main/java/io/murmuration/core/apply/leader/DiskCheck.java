@@ -1,0 +1,116 @@
+package io.murmuration.core.apply.leader;
+
+import io.murmuration.core.apply.AppliedState;
+import io.murmuration.core.apply.Change;
+import io.murmuration.core.apply.ManagedTables;
+import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.DiskLevel;
+import io.murmuration.core.model.DiskShortage;
+import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.machine.Action;
+import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.spi.Relayed;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses a command in the leader's dry run if it adds data while the group is short of disk space. A command that
+ * frees data always passes, with its key, events and effects. Not thread-safe.
+ */
+public final class DiskCheck {
+
+    /** How the reason for a refusal begins. */
+    public static final String REFUSAL =
+            "The command was not applied, because the group has no disk space for what it adds. ";
+
+    private final AppliedState<?> state;
+    private DiskShortage shortage = DiskShortage.NONE;
+
+    /** The state is the speculative one, before each change. */
+    DiskCheck(AppliedState<?> state) {
+        this.state = state;
+    }
+
+    void limit(DiskShortage current) {
+        shortage = current;
+    }
+
+    boolean isShort() {
+        return shortage.limitsGrowth();
+    }
+
+    String remedy() {
+        return "Delete data, or free or enlarge the data volume of " + String.join(", ", shortage.nodes()) + ".";
+    }
+
+    @Nullable
+    Refusal check(PreparedEntry next, Change change) {
+        return isShort() && refuses(next, change)
+                ? new Refusal(FailureCause.NO_DISK_SPACE, REFUSAL + remedy()).awaiting("disk space")
+                : null;
+    }
+
+    private boolean refuses(PreparedEntry next, Change change) {
+        boolean exhausted = shortage.level() == DiskLevel.EXHAUSTED;
+        boolean hasCaller =
+                next.payload() instanceof Payload.Proposed && !(change.fold().command() instanceof Relayed<?>);
+        // Accepted work may use the reserve. At older levels, a timer would not resume by itself.
+        if (!hasCaller && !(exhausted && state.rules().keepsWork())) {
+            return false;
+        }
+        long values = valueGrowth(change);
+        if (values < 0 || (values == 0 && deletesRows(change))) {
+            return false;
+        }
+        // Work may leave a timer in its own place, even a somewhat larger one.
+        long allowance = hasCaller || values > 0 ? 0 : 2L * change.command().size();
+        long growth = values + timerGrowth(change);
+        if (growth > allowance) {
+            return true;
+        }
+        // These leave by themselves, so they too may use the reserve.
+        boolean addsTransient = has(change, Action.Publish.class)
+                || (hasCaller && (next.keyed() != null || has(change, Action.Emit.class)));
+        return exhausted && growth >= 0 && addsTransient;
+    }
+
+    /** Leaves out indices and the framework's bookkeeping, which a deletion may enlarge. */
+    private long valueGrowth(Change change) {
+        return change.fold().table() == null
+                ? StateGrowth.between(state.state(), change.state())
+                : change.valueEdits().mapToLong(DiskCheck::growthOf).sum();
+    }
+
+    private static long growthOf(RowTable.Edit edit) {
+        return (long) Row.size(edit.key(), Objects.requireNonNull(edit.value()))
+                - Row.size(edit.key(), edit.lengthBefore());
+    }
+
+    private static boolean deletesRows(Change change) {
+        return change.actions().stream().anyMatch(each -> each.action().equals(Maintenance.SWEEP.timer()));
+    }
+
+    private long timerGrowth(Change change) {
+        long bytes = 0;
+        Set<String> seen = new HashSet<>();
+        for (ManagedTables.Prepared each : change.actions()) {
+            if (each.action() instanceof Action.Schedule || each.action() instanceof Action.Cancel) {
+                String key = each.action().key();
+                ManagedState.Timer replaced =
+                        seen.add(key) ? state.managed().timers.get(key) : null;
+                bytes += each.value() == null ? 0 : each.value().size();
+                bytes -= replaced == null ? 0 : replaced.command().size();
+            }
+        }
+        return bytes;
+    }
+
+    private static boolean has(Change change, Class<? extends Action> kind) {
+        return change.actions().stream().anyMatch(each -> kind.isInstance(each.action()));
+    }
+}

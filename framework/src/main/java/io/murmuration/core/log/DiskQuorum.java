@@ -1,0 +1,95 @@
+package io.murmuration.core.log;
+
+import io.murmuration.core.model.DiskLevel;
+import io.murmuration.core.model.DiskShortage;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Quorum;
+import io.murmuration.core.model.time.Deadline;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides for one term whether the group may grow: it may while a quorum of running voters has disk space. A member
+ * that announces no level, such as one of an older release, counts as having space. Not thread-safe.
+ */
+final class DiskQuorum {
+
+    private static final int TRANSFER_TIMEOUTS = 10;
+
+    private final LogState state;
+    private final Replication replication;
+    private final long electedAt;
+
+    /** The other members whose disks are full. */
+    private final Map<Peer, DiskLevel> full = new TreeMap<>();
+
+    private long transferAt;
+
+    DiskQuorum(LogState state, Replication replication, long now) {
+        this.state = state;
+        this.replication = replication;
+        this.electedAt = now;
+        this.transferAt = Deadline.after(now, state.settings().timeoutNanos());
+    }
+
+    void announced(Peer peer, DiskLevel level) {
+        full.put(peer, level);
+        full.entrySet()
+                .removeIf(each -> !each.getValue().reaches(DiskLevel.FULL)
+                        || !state.members().contains(each.getKey()));
+    }
+
+    DiskShortage shortage(long now) {
+        if (state.disk().isExempt() || hasQuorumBelow(DiskLevel.FULL, now)) {
+            return DiskShortage.NONE;
+        }
+        return new DiskShortage(
+                hasQuorumBelow(DiskLevel.EXHAUSTED, now) ? DiskLevel.FULL : DiskLevel.EXHAUSTED,
+                votersAt(DiskLevel.FULL).stream().map(Peer::node).toList());
+    }
+
+    List<Peer> votersAt(DiskLevel level) {
+        return state.members()
+                .everyone()
+                .filter(peer -> state.members().votes(peer) && levelOf(peer).reaches(level))
+                .distinct()
+                .toList();
+    }
+
+    /** Whether to start a leadership transfer now. A leader whose snapshots fail would soon refuse every command. */
+    boolean givesWay(long now) {
+        if (state.disk().level() != DiskLevel.EXHAUSTED
+                || !Deadline.due(transferAt, now)
+                || !hasQuorumBelow(DiskLevel.EXHAUSTED, now)) {
+            return false;
+        }
+        transferAt = Deadline.after(now, TRANSFER_TIMEOUTS * state.settings().timeoutNanos());
+        return true;
+    }
+
+    /** Whether a node would give the leadership away again. */
+    boolean wouldReturn(@Nullable String node, long now) {
+        return votersAt(DiskLevel.EXHAUSTED).stream()
+                        .anyMatch(peer -> peer.node().equals(node))
+                && hasQuorumBelow(DiskLevel.EXHAUSTED, now);
+    }
+
+    private boolean hasQuorumBelow(DiskLevel level, long now) {
+        if (full.isEmpty() && !state.disk().level().reaches(level)) {
+            return true;
+        }
+        Predicate<Peer> runs = peer -> peer.equals(state.self()) || replication.answers(peer, now);
+        // Silence means nothing just after an election, or if no entry can commit without a silent voter.
+        boolean allCount = now - electedAt < state.settings().timeoutNanos() || !Quorum.reached(state.members(), runs);
+        return Quorum.reached(
+                state.members(),
+                peer -> (allCount || runs.test(peer)) && !levelOf(peer).reaches(level));
+    }
+
+    private DiskLevel levelOf(Peer peer) {
+        return peer.equals(state.self()) ? state.disk().level() : full.getOrDefault(peer, DiskLevel.AMPLE);
+    }
+}

@@ -1,0 +1,85 @@
+package io.murmuration.actor.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.actor.driver.DiskSpace.Use;
+import io.murmuration.actor.driver.DiskSpace.Volume;
+import io.murmuration.core.model.DiskLevel;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class DiskSpaceTest {
+    private static final long MIB = 1 << 20;
+    private static final long GIB = 1 << 30;
+
+    private DiskSpace space = new DiskSpace(0);
+
+    private DiskLevel levelAt(long total, long free) {
+        Volume one = new Volume(total, free);
+        space.measured(Map.of(Use.JOURNAL, one, Use.SNAPSHOTS, one, Use.TABLES, one));
+        return space.status().level();
+    }
+
+    private DiskSpace.Claim claim(Use use, long bytes) {
+        DiskSpace.Claim claim = space.claim(use, () -> {});
+        claim.set(bytes);
+        return claim;
+    }
+
+    @Test
+    void aLargeVolumeMayBeNearlyFull() {
+        for (int shard = 0; shard < 128; shard++) {
+            claim(Use.TABLES, 7 * GIB);
+        }
+        assertThat(levelAt(1_000 * GIB, 10 * GIB)).isEqualTo(DiskLevel.AMPLE);
+        assertThat(levelAt(1_000 * GIB, 7 * GIB)).isEqualTo(DiskLevel.LOW);
+        assertThat(space.status().sentence()).contains("second copy");
+        assertThat(levelAt(1_000 * GIB, 4_500 * MIB)).isEqualTo(DiskLevel.FULL);
+        assertThat(levelAt(1_000 * GIB, 4 * GIB)).isEqualTo(DiskLevel.EXHAUSTED);
+    }
+
+    @Test
+    void theSnapshotsOfAllRunningReplicasMustFit() {
+        claim(Use.SNAPSHOTS, 20 * MIB);
+        DiskSpace.Claim second = claim(Use.SNAPSHOTS, 20 * MIB);
+        assertThat(levelAt(128 * MIB, 57 * MIB)).isEqualTo(DiskLevel.LOW);
+        assertThat(levelAt(128 * MIB, 55 * MIB)).isEqualTo(DiskLevel.FULL);
+        assertThat(space.logBytesMax()).isEqualTo(8 * MIB);
+        assertThat(levelAt(128 * MIB, 57 * MIB)).as("just above the reserve").isEqualTo(DiskLevel.FULL);
+        second.release();
+        assertThat(levelAt(128 * MIB, 57 * MIB)).isEqualTo(DiskLevel.AMPLE);
+    }
+
+    @Test
+    void eachVolumeNeedsRoomOnlyForWhatItHolds() {
+        claim(Use.TABLES, GIB);
+        Volume small = new Volume(GIB, GIB / 2);
+        space.measured(Map.of(Use.JOURNAL, small, Use.TABLES, new Volume(10 * GIB, 9 * GIB)));
+        assertThat(space.status().level()).isEqualTo(DiskLevel.AMPLE);
+        space.measured(Map.of(Use.JOURNAL, small, Use.TABLES, new Volume(10 * GIB, GIB)));
+        assertThat(space.status().level()).isEqualTo(DiskLevel.EXHAUSTED);
+    }
+
+    @Test
+    void aFixedReserveReplacesTheDerivedOne() {
+        space = new DiskSpace(10 * GIB);
+        assertThat(levelAt(100 * GIB, 9 * GIB)).isEqualTo(DiskLevel.FULL);
+        space = new DiskSpace(1);
+        claim(Use.TABLES, GIB);
+        assertThat(levelAt(100 * GIB, 0)).isEqualTo(DiskLevel.AMPLE);
+    }
+
+    @Test
+    void aVolumeOfUnknownSizeLimitsNothing() {
+        claim(Use.TABLES, GIB);
+        assertThat(levelAt(0, 0)).isEqualTo(DiskLevel.AMPLE);
+        assertThat(space.isFilledBy(GIB)).isFalse();
+    }
+
+    @Test
+    void onlyALargeDownloadEndsForTheLastSpace() {
+        levelAt(100 * GIB, 100 * MIB);
+        assertThat(space.isFilledBy(MIB)).isFalse();
+        assertThat(space.isFilledBy(GIB)).isTrue();
+    }
+}

@@ -1,0 +1,73 @@
+package io.murmuration.testkit.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.core.apply.leader.DiskCheck;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.DiskLevel;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.testkit.replay.Application.Trait;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Which commands a leader refuses while its group is short of disk space. */
+final class DiskRefusalsTest {
+    private LeaderScript leader;
+    private int keys;
+
+    private void lead(int level, Trait... traits) {
+        leader = new LeaderScript(new Application(Set.of(traits)), level, false);
+    }
+
+    private boolean passes(String key, String program) {
+        leader.runOnce(new Programs.Do(key, program), "key" + keys++);
+        if (leader.lastReply instanceof Reply.Aborted aborted) {
+            assertThat(aborted.why()).startsWith(DiskCheck.REFUSAL).contains("n1");
+            return false;
+        }
+        return true;
+    }
+
+    @Test
+    void deletionsAlwaysPassWithTheirKeysEventsAndEffects() {
+        lead(FeatureLevel.LATEST, Trait.TABLES, Trait.FEED);
+        leader.run("a", "add 1, fill text 20, timer t 100000");
+        leader.disk = DiskLevel.FULL;
+        assertThat(passes("b", "add 1")).isFalse();
+        assertThat(passes("a", "put more")).isFalse();
+        assertThat(passes("a", "timer u 100000")).isFalse();
+        assertThat(passes("a", "add 1, publish changed, emit mail")).isTrue();
+
+        leader.disk = DiskLevel.EXHAUSTED;
+        assertThat(passes("a", "add 1")).as("a further key").isFalse();
+        assertThat(passes("a", "cancel t")).isTrue();
+        assertThat(passes("a", "remove r1, publish *500, timer cleanup 0 > reply " + "x".repeat(200)))
+                .isTrue();
+        assertThat(passes("a", "publish *500, emit mail, delete")).isTrue();
+        leader.pass(100);
+        assertThat(leader.replica.pending().timers())
+                .as("the sweep of its rows")
+                .isEmpty();
+    }
+
+    @Test
+    void aPlainStateMayChangeButOnlyAcceptedWorkEnlargesIt() {
+        lead(FeatureLevel.LATEST, Trait.SHARD);
+        leader.run("a", "timer t 100 > note later");
+        leader.disk = DiskLevel.FULL;
+        assertThat(passes("a", "note more")).isFalse();
+        assertThat(passes("a", "add 1")).isTrue();
+        leader.pass(200);
+        assertThat(leader.replica.state().toString()).contains("later").doesNotContain("more");
+    }
+
+    @Test
+    void noTimerWaitsAtALevelThatCannotResumeIt() {
+        lead(FeatureLevel.CHECKED_REPLAY, Trait.ENTITIES);
+        leader.run("a", "timer t 100 > add 1, note more");
+        leader.disk = DiskLevel.EXHAUSTED;
+        assertThat(passes("b", "add 1")).isFalse();
+        leader.pass(200);
+        assertThat(leader.valueOf("a")).isEqualTo(1);
+    }
+}
