@@ -98,6 +98,7 @@ final class Mutants {
         all.addAll(EntityMutants.memory());
         all.addAll(EntityMutants.reuse());
         all.addAll(MemoryMutants.all());
+        all.addAll(DiskSpaceMutants.all());
         all.addAll(EntityMutants.folds());
         all.addAll(EntityMutants.pages());
         all.addAll(EntityMutants.unreadable());

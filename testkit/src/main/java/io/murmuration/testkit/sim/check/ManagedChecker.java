@@ -71,20 +71,23 @@ public final class ManagedChecker {
     private @Nullable ManagedLog logOf(SimNode node) {
         UUID id = node.groupId();
         boolean scarce = node.environment().memoryBytesMax() < Long.MAX_VALUE;
-        return id == null ? null : logs.computeIfAbsent(id, absent -> begin(id, scarce));
+        return id == null
+                ? null
+                : logs.computeIfAbsent(
+                        id, absent -> begin(id, scarce, node.host().volume().isLimited()));
     }
 
     /** Returns null for an unrelated group, which other checkers report. */
-    private @Nullable ManagedLog begin(UUID id, boolean scarceMemory) {
+    private @Nullable ManagedLog begin(UUID id, boolean scarceMemory, boolean scarceDisk) {
         if (original == null) {
             ManagedLog.Start start = new ManagedLog.Start(
                     0, FeatureLevel.BASE, LogTime.START, group.machine().initial(), ManagedState.EMPTY);
-            original = new ManagedLog(group, id, start, tally, scarceMemory);
+            original = new ManagedLog(group, id, start, tally, scarceMemory, scarceDisk);
             return original;
         }
         return successors.entrySet().stream()
                 .filter(each -> each.getKey().isStartOf(id))
-                .map(each -> new ManagedLog(group, id, each.getValue(), tally, scarceMemory))
+                .map(each -> new ManagedLog(group, id, each.getValue(), tally, scarceMemory, scarceDisk))
                 .findFirst()
                 .orElse(null);
     }

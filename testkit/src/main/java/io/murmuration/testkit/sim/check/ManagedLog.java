@@ -2,6 +2,7 @@ package io.murmuration.testkit.sim.check;
 
 import io.murmuration.core.apply.DiscardedRequests;
 import io.murmuration.core.apply.LogTime;
+import io.murmuration.core.apply.leader.DiskCheck;
 import io.murmuration.core.apply.leader.GrowthCheck;
 import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -69,6 +70,7 @@ final class ManagedLog {
     private final UpgradeModel upgrade;
     private final long first;
     private final boolean scarceMemory;
+    private final boolean scarceDisk;
     private final List<Entry> entries = new ArrayList<>();
 
     /** One for the start, and one for each entry that the model has passed. */
@@ -101,7 +103,8 @@ final class ManagedLog {
     /** @param keyReused whether the entry's idempotency key belonged to another command */
     private record Passed(ManagedModel.Summary summary, boolean folded, boolean keyReused) {}
 
-    ManagedLog(SimGroup group, UUID id, Start start, ManagedTally tally, boolean scarceMemory) {
+    ManagedLog(SimGroup group, UUID id, Start start, ManagedTally tally, boolean scarceMemory, boolean scarceDisk) {
+        this.scarceDisk = scarceDisk;
         this.scarceMemory = scarceMemory;
         this.group = group;
         this.id = id;
@@ -392,6 +395,7 @@ final class ManagedLog {
         } else if (awaits) {
             require(
                     upgrade.hasFailed()
+                            || (keepsWork() && scarceDisk && waitsFor.endsWith("disk space"))
                             || (keepsWork() && scarceMemory)
                             || (keepsWork()
                                     && group.hasRows()
@@ -624,6 +628,7 @@ final class ManagedLog {
                     () -> entry.id() + " was refused, although all releases have the same tables and kinds.");
         } else if (aborted != null
                 && !upgrade.hasFailed()
+                && !(scarceDisk && aborted.why().startsWith(DiskCheck.REFUSAL))
                 && !(scarceMemory && aborted.why().startsWith(GrowthCheck.REFUSAL))) {
             require(
                     model.backlog() > 0 || model.timers().stream().anyMatch(timer -> timer.waitsFor() != null),

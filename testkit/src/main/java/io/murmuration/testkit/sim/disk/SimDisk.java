@@ -353,4 +353,14 @@ public final class SimDisk {
     public PurgeStep.@Nullable Ended resultOf(PurgeStep step) {
         return step.resultIn(prefix, count(), deleted);
     }
+
+    /** The space that the entries, snapshots and tables take. */
+    public long usedBytes() {
+        long bytes = tables.usedBytes()
+                + snapshots.values().stream().mapToLong(Blocks::size).sum();
+        for (StoreRecord record : records) {
+            bytes += record instanceof StoreRecord.EntriesAppended batch ? Entry.size(batch.entries()) : 0;
+        }
+        return bytes;
+    }
 }

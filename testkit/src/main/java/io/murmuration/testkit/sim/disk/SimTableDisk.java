@@ -159,6 +159,23 @@ public final class SimTableDisk {
 
     // ---- for the disk
 
+    /** Checkpoints share no files, as if each followed a full compaction. A download counts from its first row on. */
+    long usedBytes() {
+        return sources.values().stream()
+                        .mapToLong(source -> source.bytes().size() + bytesOf(source.rows()))
+                        .sum()
+                + (current == null ? 0 : current.unsharedBytes());
+    }
+
+    static long bytesOf(KeyTree<byte[]> rows) {
+        long bytes = 0;
+        for (var nodes = rows.from(new byte[0]); nodes.hasNext(); ) {
+            KeyTree.Node<byte[]> row = nodes.next();
+            bytes += row.key().length + Objects.requireNonNull(row.value()).length;
+        }
+        return bytes;
+    }
+
     void crash() {
         closeFiles();
         refilling = false;

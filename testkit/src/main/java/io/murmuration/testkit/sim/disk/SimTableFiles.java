@@ -64,6 +64,7 @@ final class SimTableFiles implements TableFiles {
         disk.requireRoom();
         SimTable copy = new SimTable(source.rows(), source.flaw(), writable);
         copy.replaced = source.replaced();
+        copy.shared = true;
         return copy;
     }
 
@@ -106,6 +107,13 @@ final class SimTableFiles implements TableFiles {
         return tables.stream().anyMatch(table -> table.flaw != Flaw.NONE);
     }
 
+    long unsharedBytes() {
+        return tables.stream()
+                .filter(table -> !table.shared)
+                .mapToLong(SimTable::diskBytes)
+                .sum();
+    }
+
     int tables() {
         return tables.size();
     }
@@ -132,6 +140,9 @@ final class SimTableFiles implements TableFiles {
         private long replaced = Long.MAX_VALUE;
 
         private Flaw flaw;
+
+        /** Whether a checkpoint has its files. */
+        private boolean shared;
 
         SimTable(KeyTree<byte[]> rows, Flaw flaw, boolean writable) {
             this.rows = rows;
@@ -190,6 +201,7 @@ final class SimTableFiles implements TableFiles {
         public String checkpoint() {
             requireUsable();
             disk.requireRoom();
+            shared = true;
             String name = disk.addCheckpoint(rows, flaw, replaced);
             duringWrite.run();
             return name;
@@ -210,7 +222,7 @@ final class SimTableFiles implements TableFiles {
 
         @Override
         public long diskBytes() {
-            return 0;
+            return SimTableDisk.bytesOf(rows);
         }
 
         @Override

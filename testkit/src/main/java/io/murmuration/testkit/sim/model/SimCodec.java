@@ -107,6 +107,11 @@ public final class SimCodec implements Codec {
         mutable = pausesSnapshots;
     }
 
+    /** Whether values pass through a production codec, as those of an application do. */
+    public boolean checksValues() {
+        return production != null;
+    }
+
     public ValueDigests digests() {
         return Objects.requireNonNullElseGet(GroupDigests.of(production), SimDigests::new);
     }

@@ -34,6 +34,7 @@ public final class SimHost {
     private EntityScans scans = new EntityScans();
     private ComparisonTurns comparisons = new ComparisonTurns();
     private LinkWindows linkWindows = new LinkWindows();
+    private final SimVolume volume = new SimVolume(this);
     private boolean up;
     private long process;
     private int syncing;
@@ -57,11 +58,14 @@ public final class SimHost {
     public void start() {
         up = true;
         process++;
+        volume.processStarts();
         comparisons = new ComparisonTurns();
         scans = new EntityScans();
         SimNode first = nodes.get(0);
         linkWindows = new LinkWindows(nodes.get(nodes.size() - 1).environment().pieceBytesMax());
-        logDisk = new LogDiskBudget(() -> first.environment().logDiskBytesMax() * nodes.size());
+        logDisk = new LogDiskBudget(() -> Math.min(
+                first.environment().logDiskBytesMax() * nodes.size(),
+                volume.space().logBytesMax()));
         Environment environment = first.environment();
         memory = new EvictionShares(
                 new NodeMemory(
@@ -250,5 +254,9 @@ public final class SimHost {
 
     LogDiskBudget logDisk() {
         return logDisk;
+    }
+
+    public SimVolume volume() {
+        return volume;
     }
 }

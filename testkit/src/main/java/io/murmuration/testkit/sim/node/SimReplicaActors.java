@@ -103,6 +103,7 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         this.snapshots = tables == null
                 ? new SimSnapshots(node, replica, core, journal.founded())
                 : new SimTableSnapshots(node, replica, core, journal.founded(), tables);
+        useDisk(node.host().volume());
         this.election = new Election(
                 replica.self(), environment.election(node, group.electionTimeout()), journal.ballot(), random);
         this.electionDriver = new ElectionDriver(
@@ -122,6 +123,14 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
         }
         firstMessages.put(ActorKind.MACHINE, new Message.Start());
         firstMessages.put(ActorKind.ELECTION, new Message.Start());
+    }
+
+    private void useDisk(SimVolume volume) {
+        if (volume.isLimited()) {
+            machineDriver.useDisk(volume.space());
+            logDriver.useDisk(volume.space());
+            snapshots.driver.useDisk(volume.space());
+        }
     }
 
     private final class LogHost extends SimActor {

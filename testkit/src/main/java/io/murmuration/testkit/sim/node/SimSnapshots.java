@@ -99,7 +99,8 @@ class SimSnapshots extends SimActor implements SnapshotsDriver.Storage {
     public void save(Effect.Save effect) {
         long index = effect.last().index();
         inBackground("has saved a snapshot", () -> {
-            boolean room = !node.disk().full();
+            boolean room = !node.disk().full()
+                    && node.host().volume().fits(effect.bytes().size());
             if (room) {
                 node.disk().save(index, effect.bytes());
             }

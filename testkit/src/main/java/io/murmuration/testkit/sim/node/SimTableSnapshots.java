@@ -140,7 +140,7 @@ final class SimTableSnapshots extends SimSnapshots {
         long index = effect.last().index();
         long number = disk.beginSave();
         run("has saved a snapshot", () -> {
-            if (disk.full()) {
+            if (disk.full() || !node.host().volume().fits(effect.bytes().size())) {
                 return () -> driver.saveFailed(index, "no space");
             }
             disk.saveInOrder(number, index, effect.bytes());

@@ -103,7 +103,8 @@ final class RecoveryChecker {
             // A command that was sent twice in an expired session has an unknown outcome. None may be refused.
             lastCalls(call -> call.command == null || call.status != SimCall.Status.FAILED);
         }
-        lastCalls(call -> call.status == SimCall.Status.OK);
+        awaitDiskLevels();
+        lastCalls(call -> call.status == SimCall.Status.OK && !FillingVolumes.refused(call));
         simulation.projections().demand();
         retryTimers();
         IndexRecovery.demand(engine, group, this::awaitHealthy);
@@ -127,6 +128,14 @@ final class RecoveryChecker {
                 engine.runFor(timeout);
             }
             require(preferredLeads(), "no voter with the highest priority is leader after " + waitMax / timeout + " T");
+        }
+    }
+
+    /** A member repeats a lost announcement of its disk space when it next receives entries. */
+    private void awaitDiskLevels() {
+        if (group.nodes().get(0).host().volume().isLimited()) {
+            engine.runFor(Simulation.RECOVERY * timeout);
+            lastCalls(call -> call.command == null || call.status != SimCall.Status.FAILED);
         }
     }
 

@@ -35,6 +35,7 @@ public final class Simulation implements Deployment {
     private final List<SimNode> replicas = new ArrayList<>();
     private final FaultInjector injector;
     private final StallInjector stalls;
+    private final FillingVolumes volumes;
     private final IdlePeriods idlePeriods;
     private final RollingUpgrades upgrades;
     private final TableProfile tables;
@@ -81,6 +82,7 @@ public final class Simulation implements Deployment {
         addGroups(named.foundedBy(profile.initialMembers(nodes, engine.random("members"))), callers, application);
         this.projections = new SimProjections(
                 engine, groups.subList(0, 1), node -> node.serves() ? node.api() : null, () -> incident);
+        this.volumes = new FillingVolumes(this);
         this.stalls = new StallInjector(this, leadership, engine.stalled(), engine.disks(), engine.random("stalls"));
         this.idlePeriods = new IdlePeriods(
                 this, injector, groupProfile, engine.random("group stops"), engine.random("idle periods"));
@@ -114,6 +116,7 @@ public final class Simulation implements Deployment {
         groups.get(0).operators().begin();
         groups.subList(1, groups.size()).forEach(RunningGroup::begin);
         stalls.begin();
+        volumes.begin();
         idlePeriods.begin();
         upgrades.begin();
         projections.begin();
@@ -227,6 +230,7 @@ public final class Simulation implements Deployment {
         injector.calm();
         groups.forEach(RunningGroup::calm);
         stalls.calm();
+        volumes.calm();
         idlePeriods.calm();
         upgrades.calm();
         tables.calm();
