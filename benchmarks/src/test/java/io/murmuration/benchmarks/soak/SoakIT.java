@@ -25,7 +25,6 @@ final class SoakIT {
                 new PrintWriter(out, true),
                 "--seconds=60",
                 "--timers=10000",
-                "-Dmurmuration.sharding.concurrent-moves-per-node=8",
                 "--out=" + directory,
                 "--dir=" + data,
                 "-J-XX:TieredStopAtLevel=1");
