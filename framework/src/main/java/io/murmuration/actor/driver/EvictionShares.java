@@ -6,11 +6,12 @@ import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.memory.NodeMemory;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
  * Tells the replicas of a node how much they may keep of what they can evict. Once they hold half of a use's pool
- * together, each is given an equal share. Thread-safe.
+ * together, each is given an equal share, times its weight while the pool is not full. Thread-safe.
  */
 public final class EvictionShares {
 
@@ -43,7 +44,12 @@ public final class EvictionShares {
 
     /** Adds a holder of memory. Any thread may call {@code wake}, which must make it call {@link Part#adjust}. */
     public Part join(MemoryUse use, Runnable wake) {
-        Part part = new Part(node.pool(use), wake);
+        return join(use, () -> 1, wake);
+    }
+
+    /** The same for a holder that may borrow. Any thread may ask for its weight. */
+    Part join(MemoryUse use, DoubleSupplier weight, Runnable wake) {
+        Part part = new Part(node.pool(use), weight, wake);
         parts.add(part);
         return part;
     }
@@ -69,13 +75,15 @@ public final class EvictionShares {
     public final class Part {
         private final MemoryPool pool;
         private final MemoryPool.Account account;
+        private final DoubleSupplier weight;
         private final Runnable wake;
         private volatile long share = Long.MAX_VALUE;
         private volatile boolean woken;
         private boolean wasFull;
         private long adjustedAt;
 
-        private Part(MemoryPool pool, Runnable wake) {
+        private Part(MemoryPool pool, DoubleSupplier weight, Runnable wake) {
+            this.weight = weight;
             this.pool = pool;
             this.account = pool.open();
             this.wake = wake;
@@ -100,7 +108,7 @@ public final class EvictionShares {
             }
             adjustedAt = now;
             wasFull = full;
-            share = scarce ? pool.share() : Long.MAX_VALUE;
+            share = scarce ? weightedShare() : Long.MAX_VALUE;
             woken = false;
             wakeIdleHolders(now);
             return share;
@@ -116,12 +124,16 @@ public final class EvictionShares {
             return share;
         }
 
+        private long weightedShare() {
+            return pool.isFull() ? pool.share() : (long) (weight.getAsDouble() * pool.share());
+        }
+
         private boolean isScarce() {
             return pool.held() > pool.limit() / 2;
         }
 
         private void wakeIfShareShrank() {
-            long next = pool.share();
+            long next = weightedShare();
             if (!woken && isScarce() && account.bytes() > next / 2 && next < share - share / 8) {
                 woken = true;
                 wake.run();

@@ -1,5 +1,6 @@
 package io.murmuration.actor.driver;
 
+import io.murmuration.actor.memory.RecentWrites;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -13,8 +14,10 @@ public final class LogDiskBudget {
     public static final long SHARE_BYTES_MIN = 1 << 20;
 
     private static final long STEP_BYTES = 64 << 10;
+    private static final long RECENT_BYTES = 64 << 20;
     private static final long INTERVAL_NANOS = 1_000_000_000;
 
+    private final RecentWrites writes = new RecentWrites(RECENT_BYTES);
     private final LongSupplier bytesMax;
     private final AtomicLong held = new AtomicLong();
     private final AtomicInteger parts = new AtomicInteger();
@@ -27,13 +30,15 @@ public final class LogDiskBudget {
         this.bytesMax = bytesMax;
     }
 
-    Part join(long now) {
+    public Part join(long now) {
         parts.incrementAndGet();
         return new Part(now);
     }
 
     /** What one log retains. Not thread-safe. */
-    final class Part {
+    public final class Part {
+        private final RecentWrites.Writer writer = writes.new Writer();
+        private boolean started;
         private long counted;
         private long dueAt;
 
@@ -42,19 +47,32 @@ public final class LogDiskBudget {
         }
 
         /** Reports the log's size. Returns whether it should be told its limits again. */
-        boolean adjust(long bytes, long now) {
+        public boolean adjust(long bytes, long now) {
             if (Math.abs(bytes - counted) < Math.min(STEP_BYTES, bytesMax.getAsLong() / 16) && now - dueAt < 0) {
                 return false;
             }
+            // The first report is of the recovered log.
+            writer.wrote(started ? Math.max(0, bytes - counted) : 0);
+            started = true;
             held.addAndGet(bytes - counted);
             counted = bytes;
             dueAt = now + INTERVAL_NANOS;
             return true;
         }
 
-        /** What compaction aims at. The equal share applies only once the logs hold half of the budget. */
+        /** What compaction aims at. The weighted share applies only once the logs hold half of the budget. */
         long routineShare() {
-            return held.get() > bytesMax.getAsLong() / 2 ? equalShare() : limit();
+            return held.get() > bytesMax.getAsLong() / 2
+                    ? Math.min(limit(), (long) (weight() * equalShare()))
+                    : limit();
+        }
+
+        /**
+         * How many equal shares the log may routinely use: half of all if it alone is written. The weights average at
+         * most 1.5, and logs aim at half of their shares. Any thread may call this.
+         */
+        double weight() {
+            return Math.max(1, parts.get() * writer.fraction() / 2);
         }
 
         private long equalShare() {

@@ -47,7 +47,7 @@ public final class LogDriver {
         this.disk = diskBudget.join(host.nanos());
         this.timer = new WakeTimer(host);
         this.budget = budget;
-        this.memory = budget.join(MemoryUse.LOGS, () -> host.toLog(new LogMessage.Wake()));
+        this.memory = budget.join(MemoryUse.LOGS, disk::weight, () -> host.toLog(new LogMessage.Wake()));
         core.measureFolds();
     }
 

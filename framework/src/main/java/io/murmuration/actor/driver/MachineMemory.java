@@ -10,6 +10,7 @@ import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Effect;
 import io.murmuration.core.apply.HeapData;
 import io.murmuration.core.apply.HeapQuota;
+import io.murmuration.core.apply.KeptChanges;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
@@ -17,6 +18,7 @@ import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.MachineOptions;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Counts what a {@link Machine} holds against its node's budget, and keeps it within its shares. Not thread-safe. */
@@ -84,8 +86,13 @@ final class MachineMemory implements HeapQuota {
         if (table == null || rows == null || rows.backing() == null) {
             return List.of();
         }
-        long bytes = rows.heapBytes() + core.appliedState().kept().bytes();
-        return table.adjust(bytes) == EvictionShares.UNCHANGED ? List.of() : core.shrinkTable();
+        TableMemory share = TableMemory.ofTable(rows);
+        KeptChanges kept = core.appliedState().kept();
+        boolean scarce = table.adjust(rows.heapBytes() + kept.bytes()) != EvictionShares.UNCHANGED;
+        List<Effect> effects = share.takeRecall() || scarce ? core.shrinkTable() : List.of();
+        RowTable left = Objects.requireNonNull(core.appliedState().table());
+        share.holds(left.heapBytes(), left.changesBytes(), kept.bytesWithRows());
+        return effects;
     }
 
     private void countData(AppliedState<?> latest) {

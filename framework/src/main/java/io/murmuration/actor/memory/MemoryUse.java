@@ -14,8 +14,9 @@ public enum MemoryUse {
      * divides it:
      *
      * <ul>
-     *   <li>Changed entities get up to half, in equal shares for the replicas. A replica takes a snapshot when its
-     *       unwritten changes fill half of its share, and stops folding when they fill all of it.
+     *   <li>Changed entities get up to half, in equal shares, of which idle replicas lend half to busy ones. A replica
+     *       takes a snapshot when its unwritten changes fill half of its share, and stops folding when they fill all of
+     *       it.
      *   <li>The results of a leader's dry runs may take another half of that share.
      *   <li>The last entity that a replica changes may take it over its share. For this, the node allows an eighth of
      *       the memory for changes, and another eighth for dry runs. Each always admits two entities of any size.

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the heap for unwritten changes evenly among the replicas of a node that have a table on disk, and holds the
- * limits of {@link TableMemory}. Thread-safe.
+ * Divides the heap for unwritten changes among the replicas of a node that have a table on disk, and holds the limits
+ * of {@link TableMemory}. The shares are equal, apart from {@link ShareLending}. Thread-safe.
  */
 public final class ChangesBudget {
     private static final Duration TURN_MAX = Duration.ofSeconds(2);
@@ -19,6 +19,7 @@ public final class ChangesBudget {
     private final long bytes;
     private final MemoryPool pool;
     private final AtomicInteger replicas = new AtomicInteger();
+    private final ShareLending lending;
     private final DecodeTurns turns;
     private final ExcessPool changesExcess;
     private final ExcessPool dryRunsExcess;
@@ -35,6 +36,7 @@ public final class ChangesBudget {
     private ChangesBudget(long bytes, long excessBytes, long decodedBytes, MemoryPool pool) {
         this.bytes = bytes;
         this.pool = pool;
+        this.lending = new ShareLending(bytes, this::equalShare);
         this.turns = new DecodeTurns(decodedBytes, TURN_MAX);
         this.changesExcess = new ExcessPool(excessBytes, turns::expectedBytes);
         this.dryRunsExcess = new ExcessPool(excessBytes, turns::expectedBytes);
@@ -46,16 +48,22 @@ public final class ChangesBudget {
         return new ChangesBudget(bytes, bytes / 8, Math.min(bytes, pool.limit() / 8), pool);
     }
 
-    Share join() {
+    private long equalShare() {
+        return Math.max(2, Math.min(bytes, pool.limit() / 2) / Math.max(1, replicas.get()));
+    }
+
+    /** Adds a replica. It neither lends nor borrows until it reports what it holds. */
+    public Share join() {
         replicas.incrementAndGet();
         return new Share();
     }
 
     /** The part of one run of a replica. */
-    final class Share implements TableMemory {
+    public final class Share implements TableMemory {
         private volatile Runnable wake = () -> {};
         private final ExcessPool.Claim changes = changesExcess.new Claim(() -> wake.run());
         private final ExcessPool.Claim dryRuns = dryRunsExcess.new Claim(() -> wake.run());
+        private final ShareLending.Account account = lending.new Account(() -> wake.run());
 
         /** The Machine's thread while it handles a message. Only that uses the fields below. */
         private volatile @Nullable Thread owner;
@@ -65,7 +73,22 @@ public final class ChangesBudget {
 
         /** Half of the share. The other half takes new changes while a snapshot writes these. */
         long snapshotBytes() {
-            return Math.max(1, Math.min(bytes, pool.limit() / 2) / (2L * Math.max(1, replicas.get())));
+            return Math.max(1, account.shareBytes() / 2);
+        }
+
+        @Override
+        public long equalShareBytes() {
+            return equalShare();
+        }
+
+        @Override
+        public void holds(long changesBytes, long unwrittenBytes, long dryRunBytes) {
+            account.holds(changesBytes, unwrittenBytes, dryRunBytes);
+        }
+
+        @Override
+        public boolean takeRecall() {
+            return account.takeRecall();
         }
 
         int replicaCount() {
@@ -74,6 +97,7 @@ public final class ChangesBudget {
 
         void leave() {
             replicas.decrementAndGet();
+            account.close();
             changes.close();
             dryRuns.close();
         }

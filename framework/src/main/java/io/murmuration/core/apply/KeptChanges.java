@@ -97,4 +97,9 @@ public final class KeptChanges {
     public long bytes() {
         return bytes;
     }
+
+    /** All that counts against the limit of a table on disk. */
+    public long bytesWithRows() {
+        return bytes + rowBytes;
+    }
 }

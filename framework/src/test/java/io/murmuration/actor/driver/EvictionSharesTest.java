@@ -77,4 +77,19 @@ public class EvictionSharesTest {
         small.adjust(3 * MIB);
         assertThat(wakes).hasValue(1);
     }
+
+    @Test
+    void aBorrowerIsWokenAndGetsItsEqualShareWhenThePoolFills() {
+        AtomicInteger recalls = new AtomicInteger();
+        memory.join(MemoryUse.LOGS, () -> {});
+        EvictionShares.Part hot = memory.join(MemoryUse.LOGS, () -> 2, recalls::incrementAndGet);
+        large.adjust(10 * MIB);
+        assertThat(hot.adjust(45 * MIB)).isEqualTo(50 * MIB);
+
+        pass();
+        small.adjust(50 * MIB);
+
+        assertThat(recalls).hasValue(1);
+        assertThat(hot.adjust(45 * MIB)).isEqualTo(25 * MIB);
+    }
 }

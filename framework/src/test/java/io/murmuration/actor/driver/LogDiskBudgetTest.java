@@ -2,6 +2,7 @@ package io.murmuration.actor.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LogDiskBudgetTest {
@@ -25,16 +26,19 @@ class LogDiskBudgetTest {
     }
 
     @Test
-    void idleLogsDoNotMakeABusyOneCompactUntilHalfOfTheBudgetIsHeld() {
+    void aBusyLogBorrowsTheSharesOfIdleOnesUntilTheyWake() {
         LogDiskBudget budget = new LogDiskBudget(2_000 * MIB);
         LogDiskBudget.Part busy = budget.join(0);
-        for (int i = 1; i < 1_000; i++) {
-            budget.join(0);
-        }
+        var others = Stream.generate(() -> budget.join(0)).limit(999).toList();
+        busy.adjust(0, 0);
         busy.adjust(1_000 * MIB, 0);
         assertThat(busy.routineShare()).isEqualTo(2_000 * MIB);
 
         busy.adjust(1_001 * MIB, 0);
+        assertThat(busy.routineShare()).isEqualTo(1_000 * MIB);
+
+        others.forEach(other -> other.adjust(0, 0));
+        others.forEach(other -> other.adjust(MIB / 2, 0));
         assertThat(busy.routineShare()).isEqualTo(2 * MIB);
     }
 }

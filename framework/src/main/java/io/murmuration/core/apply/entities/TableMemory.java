@@ -34,6 +34,19 @@ public interface TableMemory {
     /** The Machine has handled its message, and holds no decoded entity. */
     default void end() {}
 
+    /** The replica's share if it neither lent nor borrowed. It limits what cannot be released on demand. */
+    default long equalShareBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Reports the heap of all changes, of the unwritten ones among them, and of the results of dry runs. */
+    default void holds(long changesBytes, long unwrittenBytes, long dryRunBytes) {}
+
+    /** Returns true once after other replicas have claimed heap that this one holds. The Machine is woken for it. */
+    default boolean takeRecall() {
+        return false;
+    }
+
     /** Whether a fold may run now, for which it also awaits a turn. If not, the Machine is woken when it may. */
     default boolean admits(Use use) {
         return true;

@@ -1,8 +1,8 @@
 package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.AppliedState;
-import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.KeyRange;
 import java.util.HashMap;
@@ -68,8 +68,8 @@ final class DeliveryWindow {
     /** How many keys may await their first attempt, and how many more may await a retry. */
     private int keysMax() {
         RowTable table = state.managed().areRows() ? state.table() : null;
-        Backing disk = table == null ? null : table.backing();
-        return disk == null ? Integer.MAX_VALUE : (int) Math.max(KEYS_MIN, disk.changesBytesMax() / KEY_BYTES);
+        long keys = TableMemory.ofTable(table).equalShareBytes() / 2 / KEY_BYTES;
+        return (int) Math.max(KEYS_MIN, Math.min(Integer.MAX_VALUE, keys));
     }
 
     private int share() {

@@ -26,8 +26,10 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
-/** Drives a Machine with a mailbox and a timer. No other actor answers it, so its snapshots never end. */
+/** Drives a Machine with a mailbox and a timer. No other actor answers it, so only a test ends its snapshots. */
 final class LoneMachine implements ReplicaHost {
+    final ArrayDeque<SnapshotsMessage> toSnapshots = new ArrayDeque<>();
+
     private final MachineDriver driver;
     private final ArrayDeque<MachineMessage> mailbox = new ArrayDeque<>();
     private long now;
@@ -102,7 +104,9 @@ final class LoneMachine implements ReplicaHost {
     public void toElection(ElectionMessage message) {}
 
     @Override
-    public void toSnapshots(SnapshotsMessage message) {}
+    public void toSnapshots(SnapshotsMessage message) {
+        toSnapshots.add(message);
+    }
 
     @Override
     public void toGateway(GatewayMessage message) {}

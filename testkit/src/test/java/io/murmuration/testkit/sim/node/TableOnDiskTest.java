@@ -3,6 +3,8 @@ package io.murmuration.testkit.sim.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.actor.MachineMessage;
+import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.ChunkReader;
@@ -45,6 +47,7 @@ import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.model.SimCodec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -55,6 +58,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 final class TableOnDiskTest {
     private static final UUID ID = new UUID(1, 1);
+    private static final long NODE_BYTES = 512 << 10;
 
     record Put(String key, int value) implements Command<Void> {}
 
@@ -351,6 +355,123 @@ final class TableOnDiskTest {
                 LongStream.range(0, 5).forEach(chunk -> chunks.read(node, 10 * chunk, 10));
             }
             assertThat(chunks.keptBytes()).isEqualTo(80);
+        }
+    }
+
+    @Test
+    void aHotShardBorrowsTheSharesOfIdleOnes() {
+        Shard alone = shards(1).get(0);
+        alone.write(8_000);
+        List<Shard> shards = shards(128);
+        // Earlier writes have filled their caches.
+        for (int round = 0; round < 20; round++) {
+            shards.forEach(shard -> shard.write(1));
+        }
+        shards.forEach(shard -> shard.taken = 0);
+        Shard hot = shards.get(0);
+
+        hot.write(8_000);
+        int first = hot.taken;
+        hot.write(8_000);
+
+        assertThat(first).isLessThanOrEqualTo(2 * alone.taken + 16);
+        assertThat(hot.taken - first).isBetween(alone.taken, 2 * alone.taken + 2);
+        assertThat(shards.subList(1, 128)).allMatch(shard -> shard.taken <= 1);
+    }
+
+    @Test
+    void theNodesLimitHoldsWhenIdleShardsWakeWhileABorrowerHangs() {
+        List<Shard> shards = shards(128);
+        Shard hot = shards.get(0);
+        hot.hangs = true;
+        hot.write(4_000);
+        assertThat(hot.heapBytes()).isGreaterThan(NODE_BYTES / 3);
+
+        for (int round = 0; round < 60; round++) {
+            shards.subList(1, 128).forEach(shard -> shard.write(1));
+            long allowed = shards.stream()
+                    .mapToLong(shard -> Math.max(shard.heapBytes(), shard.shareBytes()))
+                    .sum();
+            assertThat(allowed).isLessThan(NODE_BYTES + NODE_BYTES / 32);
+        }
+        assertThat(shards.subList(1, 128))
+                .allMatch(shard -> shard.machine.state().size() == 60);
+    }
+
+    @Test
+    void aShardThatHasCooledReturnsWhatItBorrowed() {
+        List<Shard> shards = shards(128);
+        shards.get(0).write(1_500);
+
+        shards.get(1).write(15_000);
+
+        assertThat(shards.get(0).heapBytes()).isLessThan(NODE_BYTES / 64);
+        assertThat(shards.get(1).shareBytes()).isBetween(NODE_BYTES * 45 / 100, NODE_BYTES * 51 / 100);
+    }
+
+    @Test
+    void aBorrowerStaysWithinTheNodesLimitWhenItsLendersLeave() {
+        List<Shard> shards = shards(128);
+        shards.get(0).write(100);
+
+        shards.subList(2, 128).forEach(shard -> shard.tables.close());
+
+        assertThat(shards.get(0).shareBytes() + shards.get(1).shareBytes()).isEqualTo(NODE_BYTES);
+    }
+
+    private List<Shard> shards(int count) {
+        ChangesBudget shared = new ChangesBudget(NODE_BYTES);
+        List<Shard> node = new ArrayList<>();
+        while (node.size() < count) {
+            node.add(new Shard(replica(shared), node));
+        }
+        return node;
+    }
+
+    /** A driven Machine whose snapshots end at once, unless it hangs. */
+    private final class Shard {
+        final TableSnapshots tables;
+        final Machine<Entities<Integer>> machine;
+        final LoneMachine host;
+        final List<Shard> node;
+        long index;
+        int taken;
+        boolean hangs;
+
+        Shard(TableSnapshots tables, List<Shard> node) {
+            this.tables = tables;
+            this.node = node;
+            machine = machine(tables);
+            host = new LoneMachine(machine);
+            host.commit(new Entry(new EntryId(++index, 1), 0, new Payload.NoOp()));
+        }
+
+        void write(int entities) {
+            for (int count = 0; count < entities; count++) {
+                index++;
+                host.commit(put(index, "k" + index, 1));
+                node.forEach(Shard::run);
+            }
+        }
+
+        private void run() {
+            host.runUntil(Duration.ZERO);
+            while (!hangs && !host.toSnapshots.isEmpty()) {
+                if (host.toSnapshots.remove() instanceof SnapshotsMessage.Take) {
+                    taken++;
+                    tables.encode(machine.appliedState().image());
+                    machine.snapshotEnded(machine.applied().index(), true);
+                    host.toMachine(new MachineMessage.Wake());
+                }
+            }
+        }
+
+        long heapBytes() {
+            return machine.appliedState().table().heapBytes();
+        }
+
+        long shareBytes() {
+            return 2 * machine.appliedState().table().backing().changesBytesMax();
         }
     }
 }

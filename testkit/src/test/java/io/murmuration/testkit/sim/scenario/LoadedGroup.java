@@ -103,6 +103,11 @@ class LoadedGroup extends EngineGroup {
     }
 
     @Override
+    public long heapBytesMax() {
+        return 1L << 40;
+    }
+
+    @Override
     public int featureLevel(SimNode node) {
         return FeatureLevel.LATEST;
     }
