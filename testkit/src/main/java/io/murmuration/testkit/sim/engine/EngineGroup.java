@@ -138,10 +138,9 @@ public abstract class EngineGroup implements Environment {
         return profile.memoryBytesMax();
     }
 
-    /** No refill can finish unless the disk holds the load of one download, so the default returns after the faults. */
     @Override
     public long logDiskBytesMax() {
-        return Math.max(journal().diskBytes(), engine.isCalm() ? 2L << 30 : 0);
+        return journal().diskBytes();
     }
 
     /** Refused data stays refused, so the budget grows when the faults end. */

@@ -160,7 +160,7 @@ final class EntityFolds implements StateMachine.Observer {
         long ahead = disk == null || machine == null
                 ? 0
                 : machine.appliedState().kept().earlierBytes();
-        if (ahead > node.environment().tables().shareMax() / 2) {
+        if (disk != null && ahead > node.environment().tables().dryRunBytesMax(disk)) {
             throw Invariant.TABLE_BOUNDED.violatedBy(node.name() + " has continued its dry runs with " + ahead
                     + " bytes of results, which is more than half of its share of the heap.");
         }

@@ -7,7 +7,6 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
-import io.murmuration.core.model.Members;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.snapshot.SnapshotSettings;
 import io.murmuration.testkit.Reordered;
@@ -17,7 +16,6 @@ import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.model.Padding;
 import io.murmuration.testkit.sim.model.SimCodec;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -60,12 +58,6 @@ public final class SimTables implements TableSnapshots.Heads {
         try (TableSnapshots snapshots = new SimTables(reader, new SimTableFiles(disk), null).snapshots) {
             return disk.inspect(() -> reads.apply(snapshots));
         }
-    }
-
-    /** Stands for another group's replica, which only takes its share of the budget until it is closed. */
-    static TableSnapshots idle(SimNode node, ChangesBudget budget) {
-        SimSnapshotReader reader = new SimSnapshotReader(node, new UUID(0, 0), Members.NONE);
-        return new SimTables(reader, new SimTableFiles(node.disk().tables()), budget).snapshots;
     }
 
     /** Returns the newest snapshot that can be used, as SnapshotFinder does, or null. */

@@ -1,7 +1,8 @@
 package io.murmuration.testkit.sim.node;
 
 import io.murmuration.actor.table.ChangesBudget;
-import io.murmuration.actor.table.TableSnapshots;
+import io.murmuration.core.apply.entities.Backing;
+import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.time.LinkWindow;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.profile.SimRandom;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class TableProfile {
-    /** While the faults last, this many other replicas share the heap for changes, so that folding often pauses. */
+    /** This many other replicas share the heap for changes. Folding often pauses while they lend none of it. */
     private static final int NEIGHBOURS = 127;
 
     private static final List<Double> DISK_SHARES = List.of(1.0, 1.0, 0.7, 0.7, 0.3);
@@ -29,8 +30,8 @@ public final class TableProfile {
     private final long changesBytes;
     private final int chunkBytesMin;
     private final Map<SimHost, Pick> picks = new HashMap<>();
-    private final List<TableSnapshots> neighbours = new ArrayList<>();
-    private boolean calm;
+    private final List<TableMemory> neighbours = new ArrayList<>();
+    private boolean neighboursLend;
 
     /** The entity of a workload with so few keys that its table can be sent in tiny chunks. */
     public interface FewEntities {}
@@ -42,6 +43,7 @@ public final class TableProfile {
         // Four smaller chunks in each round trip would make a snapshot slower than a log of a hundred times its size.
         this.chunkBytesMin = distant ? LinkWindow.PIECE_BYTES_MIN : CHUNK_BYTES_MIN;
         this.initial = initial;
+        this.neighboursLend = SimRandom.named(seed, "lending").chance(0.2);
         this.random = SimRandom.named(seed, "tables");
         this.diskShare = random.pick(DISK_SHARES);
         this.changesBytes = (long) ((hasFewEntities() ? 300 : 1_200) * StrictMath.pow(30, random.nextDouble()));
@@ -62,23 +64,26 @@ public final class TableProfile {
         SimHost host = node.host();
         Pick pick = picks.get(host);
         if (pick == null || pick.process() != host.process()) {
-            pick = new Pick(host.process(), random.chance(diskShare) ? newBudget(node) : null);
+            pick = new Pick(host.process(), random.chance(diskShare) ? newBudget() : null);
             picks.put(host, pick);
         }
         return pick.budget();
     }
 
-    private ChangesBudget newBudget(SimNode node) {
+    private ChangesBudget newBudget() {
         ChangesBudget budget = new ChangesBudget(changesBytes * (NEIGHBOURS + 1), changesBytes / 4);
-        for (int count = 0; count < NEIGHBOURS && !calm; count++) {
-            neighbours.add(SimTables.idle(node, budget));
+        for (int count = 0; count < NEIGHBOURS; count++) {
+            neighbours.add(budget.join());
+        }
+        if (neighboursLend) {
+            calm();
         }
         return budget;
     }
 
-    /** No replica has had a larger share of the heap so far. */
-    long shareMax() {
-        return calm ? changesBytes * (NEIGHBOURS + 1) : changesBytes;
+    /** The most that a replica's dry runs may hold. Its equal share was larger before other groups started. */
+    long dryRunBytesMax(Backing disk) {
+        return (disk.changesBytesMax() + 1) * changesBytes / disk.memory().equalShareBytes();
     }
 
     /**
@@ -88,10 +93,10 @@ public final class TableProfile {
         return hasFewEntities() ? Math.max(chunkBytesMin, usual) : 48 * usual;
     }
 
-    /** Gives the replicas enough heap to catch up in time. */
+    /** The neighbours stop hanging. They stay, and lend what any idle replica does. */
     public void calm() {
-        calm = true;
-        neighbours.forEach(TableSnapshots::close);
+        neighboursLend = true;
+        neighbours.forEach(neighbour -> neighbour.holds(0, 0, 0));
         neighbours.clear();
     }
 }
