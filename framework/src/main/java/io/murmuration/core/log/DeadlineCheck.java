@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * It lasts for one term. Not thread-safe.
  */
 final class DeadlineCheck {
+    /** So short a queue says little about the load, and is gone as soon as a slow disk or fold recovers. */
+    private static final int FEW_ENTRIES = 16;
+
     private final LogState state;
     private final Proposals proposals;
     private final LoadShedder shedder;
@@ -106,7 +109,8 @@ final class DeadlineCheck {
                 return true;
             }
             // The next batch is always filled, because smaller ones would lower the rate.
-            if (!due.admitted && shedder.refuses(ahead - lastBatch, waitMax, due.timeout, now)) {
+            if (!due.admitted
+                    && shedder.refuses(ahead < FEW_ENTRIES ? 0 : ahead - lastBatch, waitMax, due.timeout, now)) {
                 return true;
             }
             due.admitted = true;
