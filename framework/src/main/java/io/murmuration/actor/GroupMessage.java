@@ -83,6 +83,16 @@ public interface GroupMessage {
     /** Another replica's replay mismatch may have begun or ceased to suspend this one. */
     record MismatchesChanged() implements GroupMessage {}
 
+    /**
+     * Another member's snapshot is durable in place of a corrupt table.
+     *
+     * @param installed whether the state machine has it; otherwise the replica must restart
+     */
+    record TableReplaced(boolean installed) implements GroupMessage {}
+
+    /** No member has supplied a replacement for a corrupt table in time. */
+    record NoOtherTable() implements GroupMessage {}
+
     /** The replica must halt. */
     record MustHalt(Halt halt) implements GroupMessage {}
 

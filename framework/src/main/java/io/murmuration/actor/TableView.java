@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * @param unwrittenBytes the heap that changes take until a snapshot writes them
  * @param full whether those changes, or those of all tables of the node, have reached their limit
  * @param cache the cache that all tables of the node share
- * @param unreadable the finding about entities that this release cannot decode, or empty
+ * @param unreadable the finding about entities that this release cannot decode or that are corrupt, or empty
  * @param building the indices that are being built
  * @param schema the findings about undeclared data and indices
  */
@@ -53,7 +53,7 @@ public record TableView(
                         table.changesBytes(),
                         table.isFull() || disk.memory().waits(TableMemory.Use.CHANGES),
                         cache.get(),
-                        unreadable,
+                        (unreadable + " " + disk.damage()).strip(),
                         building,
                         schema);
     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
@@ -29,6 +30,8 @@ final class RocksDatabase implements TableEngine.Database {
     private final OpenFiles files;
     private final ManualCompaction compaction;
     private final Sweeper sweeper;
+    private final boolean compacts;
+    private final Consumer<Boolean> intact;
     final long slowStepNanos;
     private final EmptyRanges empty = new EmptyRanges();
     private final LevelSizing levels = new LevelSizing();
@@ -37,7 +40,10 @@ final class RocksDatabase implements TableEngine.Database {
     /** A scan of the whole table must not evict the entities that are in use. */
     private final ReadOptions scanning = new ReadOptions().setFillCache(false);
 
-    RocksDatabase(RocksDB db, OpenFiles files, long slowStepNanos) {
+    /** {@code intact} receives true after a checkpoint, and false when corruption has prevented a write. */
+    RocksDatabase(RocksDB db, OpenFiles files, long slowStepNanos, boolean compacts, Consumer<Boolean> intact) {
+        this.compacts = compacts;
+        this.intact = intact;
         this.files = files;
         this.slowStepNanos = slowStepNanos;
         this.db = db;
@@ -122,7 +128,7 @@ final class RocksDatabase implements TableEngine.Database {
             db.write(unlogged, batch);
             levels.written(batch.getDataSize());
         } catch (RocksDBException e) {
-            throw failure(e);
+            throw writeFailure(e);
         } finally {
             empty.endWrite();
         }
@@ -135,9 +141,18 @@ final class RocksDatabase implements TableEngine.Database {
             levels.adjust(db);
             db.flush(waiting);
             checkpoint.createCheckpoint(directory.toString());
+            intact.accept(true);
         } catch (RocksDBException e) {
-            throw failure(e);
+            throw writeFailure(e);
         }
+    }
+
+    private TableFailed writeFailure(RocksDBException cause) {
+        TableFailed failure = failure(cause);
+        if (failure.kind() == TableFailed.Kind.CORRUPT) {
+            intact.accept(false);
+        }
+        return failure;
     }
 
     @Override
@@ -174,7 +189,7 @@ final class RocksDatabase implements TableEngine.Database {
     @Override
     public TableEngine.Sweep sweep(long rowBytes) {
         try {
-            return sweeper.step(rowBytes);
+            return compacts ? sweeper.step(rowBytes) : TableEngine.Sweep.DONE;
         } catch (RocksDBException e) {
             throw failure(e);
         }

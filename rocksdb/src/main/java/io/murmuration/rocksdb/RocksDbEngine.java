@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +65,13 @@ public final class RocksDbEngine implements TableEngine {
         thread.setDaemon(true);
         return thread;
     });
+
+    /**
+     * The directories of the groups in which a compaction has met corruption. RocksDB refuses all writes after that, so
+     * their tables are reopened without compaction, until a new one has a checkpoint.
+     */
+    private final Set<Path> corrupt = ConcurrentHashMap.newKeySet();
+
     private boolean closed;
 
     /**
@@ -153,17 +161,32 @@ public final class RocksDbEngine implements TableEngine {
         try {
             return writable
                     ? open(opening, directory)
-                    : new RocksDatabase(RocksDB.openReadOnly(opening, directory.toString()), files, slowStepNanos);
+                    : new RocksDatabase(
+                            RocksDB.openReadOnly(opening, directory.toString()),
+                            files,
+                            slowStepNanos,
+                            false,
+                            intact -> {});
         } catch (RocksDBException e) {
             throw RocksDatabase.failure(e);
         }
     }
 
     private Database open(Options common, Path directory) throws RocksDBException {
-        try (Options own = new Options(common).setMaxOpenFiles(files.nextShare())) {
+        Path group = directory.resolveSibling(".");
+        boolean fresh = common.createIfMissing();
+        boolean compacts = fresh || !corrupt.contains(group);
+        try (Options own =
+                new Options(common).setMaxOpenFiles(files.nextShare()).setDisableAutoCompactions(!compacts)) {
             RocksDB database = RocksDB.open(own, directory.toString());
             files.add(database, own.maxOpenFiles());
-            return new RocksDatabase(database, files, slowStepNanos);
+            return new RocksDatabase(database, files, slowStepNanos, compacts, intact -> {
+                if (!intact) {
+                    corrupt.add(group);
+                } else if (fresh) {
+                    corrupt.remove(group);
+                }
+            });
         }
     }
 

@@ -10,8 +10,12 @@ import io.murmuration.core.model.table.TableFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +59,33 @@ final class DamagedCheckpointTest {
                                         .as(failure.getMessage())
                                         .isEqualTo(TableFailed.Kind.CORRUPT));
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aTableWhoseCompactionHasMetCorruptionTakesWritesAfterItIsReopened(@TempDir Path folder) throws IOException {
+        List<Row> rows = List.of(new Row(new byte[] {1}, new byte[] {2}));
+        try (RocksDbEngine engine = new RocksDbEngine(16 << 20);
+                TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table first = files.create();
+            first.write(rows);
+            String checkpoint = first.checkpoint();
+            Path file = LocalCluster.entries(folder.resolve(checkpoint), ".sst").get(0);
+            Files.write(file, new byte[] {7, 7, 7, 7}, StandardOpenOption.WRITE);
+            Consumer<TableFiles.Table> snapshots = table -> {
+                // At 36 uncompacted files, RocksDB would stop the writes.
+                for (int count = 0; count < 40; count++) {
+                    table.write(rows);
+                    table.checkpoint();
+                }
+            };
+            assertThatThrownBy(() -> snapshots.accept(first)).hasMessageContaining("is corrupt");
+
+            TableFiles.Table second = files.copyOf(checkpoint, true);
+            snapshots.accept(second);
+
+            assertThat(second.get(new byte[] {1})).containsExactly(2);
         }
     }
 }

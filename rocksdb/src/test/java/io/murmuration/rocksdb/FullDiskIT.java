@@ -43,7 +43,7 @@ final class FullDiskIT {
                     cluster.loadBatch();
                 }
                 assertThat(full.isRunning()).isTrue();
-                assertThat(full.printed()).doesNotContain("is corrupt", "discards its state");
+                assertThat(full.printed()).doesNotContain("is corrupt", "takes another member's");
 
                 assertThat(ask(full, "free")).isEqualTo("true");
                 require(full, "read");

@@ -4,6 +4,7 @@ import io.murmuration.actor.MachineMessage;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;
+import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.EntityScan;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.UnreadableKeys;
@@ -15,6 +16,7 @@ import io.murmuration.core.model.LogRpc;
 import io.murmuration.core.model.MachineRpc;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.core.model.time.Deadline;
 import io.murmuration.machine.internal.CellKeys;
@@ -109,7 +111,19 @@ final class EntityScanDriver {
 
     private void begin(RowTable table, Kinds kinds) {
         scannedIndex = core.applied().index();
-        distrust(IndexSample.mismatched(kinds, table));
+        Runnable sample = () -> distrust(IndexSample.mismatched(kinds, table));
+        Backing disk = table.backing();
+        try {
+            if (disk == null) {
+                sample.run();
+            } else {
+                disk.query(sample);
+            }
+        } catch (TableFailed failure) {
+            if (failure.kind() != TableFailed.Kind.UNREADABLE) {
+                throw failure;
+            }
+        }
         if (table.size() > 0) {
             scan = table.newScan(new IndexCheck(kinds, table), key -> kinds.declares(StoredRelations.nameOf(key)));
             sliceAt = node.nextTurn(host.nanos());

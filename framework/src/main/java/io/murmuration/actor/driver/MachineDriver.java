@@ -443,7 +443,12 @@ public final class MachineDriver implements Port {
     public void serve(Reader reader, Object state, long applied) {
         TableMemory.of(state).awaitTurn();
         try {
-            reader.read(state, applied);
+            Backing disk = backing();
+            if (disk == null) {
+                reader.read(state, applied);
+            } else {
+                disk.query(() -> reader.read(state, applied));
+            }
         } catch (Exception | StackOverflowError | AssertionError | LinkageError thrown) {
             host.log().debug("[{} machine] a read failed index={}", replica.label(), applied, thrown);
         }

@@ -10,6 +10,7 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StopReason;
 import io.murmuration.actor.StoreMessage;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.Diverged;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;
@@ -160,6 +161,12 @@ public final class ReplicaLifecycle {
     private boolean shuttingDown;
     private boolean deleted;
     private boolean reseeds;
+
+    /** The corruption that has stopped a run, until the table is replaced. */
+    private @Nullable TableFailed corruption;
+
+    /** Whether that corruption is the only reason to reseed, so that the stored state is better than none. */
+    private boolean mayResume;
 
     /** Whether an operator has reseeded this replica despite a replay mismatch, which then no longer suspends it. */
     private boolean exempt;
@@ -314,6 +321,16 @@ public final class ReplicaLifecycle {
         });
     }
 
+    /** Tells the tables of this run what an earlier one has found, before they are opened. */
+    public void attach(TableSnapshots tables) {
+        if (corruption != null && tables.isOnDisk()) {
+            tables.damage().report(corruption);
+            if (!reseeds) {
+                tables.damage().markLasting();
+            }
+        }
+    }
+
     /** Election, log and state machine have started. */
     public void actorsStarted() {
         String other = suspendedBy;
@@ -357,6 +374,16 @@ public final class ReplicaLifecycle {
         } else if (message instanceof SnapshotsMessage.Replaced) {
             reseeds = false;
             host.mismatches().remove(group());
+        } else if (message instanceof GroupMessage.TableReplaced replaced) {
+            corruption = null;
+            mayResume = false;
+            if (!replaced.installed()) {
+                restartAtOnce("This replica restarts with another member's table in place of its corrupt one.");
+            }
+        } else if (message instanceof GroupMessage.NoOtherTable && mayResume) {
+            mayResume = false;
+            reseeds = false;
+            restartAtOnce("The table of entities is corrupt, but no member has replaced it, so this replica resumes.");
         } else if (message instanceof GroupMessage.MustHalt update && actors().running()) {
             pendingHalt = update.halt();
             stop(StopReason.RESTART, "This replica halts and keeps its data.");
@@ -368,6 +395,11 @@ public final class ReplicaLifecycle {
             driver.announceDeletion(update.index());
             deleted(update.index());
         }
+    }
+
+    private void restartAtOnce(String why) {
+        run().restartsAtOnce = true;
+        stop(StopReason.RESTART, why);
     }
 
     private static boolean concernsDriver(GroupMessage message) {
@@ -386,6 +418,7 @@ public final class ReplicaLifecycle {
 
     /** Restarts with another member's state. A replica that is halted, deleted or corrupt does not. */
     private void reseed() {
+        mayResume = false;
         exempt |= !host.mismatches().isEmpty();
         GroupDriver driver = run().driver;
         boolean halted = pendingHalt != null
@@ -463,6 +496,7 @@ public final class ReplicaLifecycle {
         report("replica restarts without its state", reason, failure);
         run().restartsAtOnce = failure.index() > unfoldable;
         unfoldable = failure.index();
+        mayResume = false;
         reseeds = true;
         stop(StopReason.FAILURE, reason);
     }
@@ -475,7 +509,8 @@ public final class ReplicaLifecycle {
             String staysDown = RestartPolicy.staysDown(cause);
             String reason = staysDown == null ? what : what + " " + staysDown;
             if (cause instanceof TableFailed table && table.kind() == TableFailed.Kind.CORRUPT) {
-                reason += discardState();
+                corruption = table;
+                reason += setStateAside();
             }
             report("replica stops", reason, cause);
             run().staysDown = staysDown != null;
@@ -491,13 +526,14 @@ public final class ReplicaLifecycle {
     }
 
     /** Lets the next run take another member's state, if there is one. Returns a sentence about that. */
-    private String discardState() {
+    private String setStateAside() {
         String node = host.settings().node();
         if (run().members.everyone().allMatch(peer -> peer.node().equals(node))) {
             return " No other member can replace it, so restore a backup if this persists.";
         }
+        mayResume |= !reseeds;
         reseeds = true;
-        return " This replica discards its state and takes another member's.";
+        return " This replica takes another member's state, or resumes with its own if none arrives.";
     }
 
     /**
@@ -633,6 +669,8 @@ public final class ReplicaLifecycle {
 
     private void erased(@Nullable Throwable failure) {
         eraseFinished = true;
+        corruption = null;
+        mayResume = false;
         logsResults = false;
         host.mismatches().remove(group());
         if (failure != null) {

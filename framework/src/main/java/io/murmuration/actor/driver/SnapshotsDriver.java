@@ -7,6 +7,7 @@ import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.Wire;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.memory.NodeMemory;
+import io.murmuration.actor.table.TableDamage;
 import io.murmuration.actor.table.TableExport;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.model.Blocks;
@@ -70,7 +71,11 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     /** The step for which a snapshot was requested last. */
     private @Nullable PurgeStep requestedFor;
 
+    /** Null after the first message. */
+    private @Nullable TableSnapshots unswept;
+
     private @Nullable TableTransfers tables;
+    private TableDamage damage = new TableDamage();
 
     /** What is being saved, if the machine has entities. */
     private @Nullable Blocks saving;
@@ -88,6 +93,9 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     public void useTables(TableSnapshots snapshots, SerialJobs.Background background) {
         tablesOnDisk = snapshots.isOnDisk();
         tables = new TableTransfers(snapshots, core, this, host::nanos, background, memory.pool(MemoryUse.TRANSFERS));
+        damage = snapshots.damage();
+        damage.listen(() -> host.toSnapshots(new SnapshotsMessage.Wake()));
+        unswept = snapshots;
     }
 
     /** Reserves disk space for the next snapshot. Called before the first message, and after {@link #useTables}. */
@@ -113,7 +121,40 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     /** Handles one message. An exception means that the whole replica must stop. */
     public void receive(SnapshotsMessage message) {
+        if (unswept != null) {
+            sweep(unswept);
+            unswept = null;
+        }
         perform(decide(message, host.nanos()));
+        if (damage.exists()) {
+            followDamage();
+        }
+    }
+
+    /** Frees what a crash or a repair has left, because an idle replica takes no further snapshot. */
+    private void sweep(TableSnapshots snapshots) {
+        Held start = core.newest();
+        if (start != null && snapshots.hasLeftovers()) {
+            perform(core.covered(start.id().index()));
+        } else {
+            snapshots.reclaim();
+        }
+    }
+
+    private void followDamage() {
+        if (damage.takeReport()) {
+            perform(core.damaged(host.nanos()));
+            if (tables().isOnDisk()) {
+                host.log().warn("{} {}", name(), damage.sentence());
+            } else {
+                damage.clear();
+            }
+        }
+        if (!damage.isLasting() && core.lacksRepair(host.nanos())) {
+            damage.markLasting();
+            host.log().error("{} {}", name(), damage.sentence());
+            host.toGroup(new GroupMessage.NoOtherTable());
+        }
     }
 
     /** Releases its part of the memory budget and of the disk's reserve. */
@@ -148,6 +189,10 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
             abandoned = 0;
             if (tables != null) {
                 tables.installed();
+            }
+            if (damage.exists()) {
+                damage.clear();
+                host.toGroup(new GroupMessage.TableReplaced(true));
             }
             return core.installed(m.index());
         } else if (message instanceof SnapshotsMessage.Unneeded m) {
@@ -221,7 +266,12 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         if (request.image() instanceof SnapshotsMessage.Paused) {
             host.toMachine(new SnapshotsMessage.Resume(request.last().index()));
         }
-        perform(core.encoded(request.last(), bytes, checksum));
+        if (core.isRepairing(host.nanos())) {
+            tables().unsaved(bytes);
+            encodingFailed(request, "its table is corrupt; wait until another member's has arrived");
+        } else {
+            perform(core.encoded(request.last(), bytes, checksum));
+        }
     }
 
     public void encodingFailed(Effect.Encode request, String why) {
@@ -250,6 +300,9 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     public void saved(long index) {
         saving = null;
         perform(core.saved(index));
+        if (core.isRepaired()) {
+            host.toGroup(new GroupMessage.TableReplaced(false));
+        }
     }
 
     public void saveFailed(long index, String why) {

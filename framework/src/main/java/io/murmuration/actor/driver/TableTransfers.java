@@ -199,8 +199,18 @@ final class TableTransfers {
         }
         if (queued.add(request)) {
             reads.add(() -> {
-                byte[] bytes =
-                        empty ? new byte[0] : current.chunks().read(request.node(), request.offset(), request.length());
+                byte[] bytes;
+                try {
+                    bytes = empty
+                            ? new byte[0]
+                            : current.chunks().read(request.node(), request.offset(), request.length());
+                } catch (TableFailed failure) {
+                    if (failure.kind() != TableFailed.Kind.CORRUPT) {
+                        throw failure;
+                    }
+                    // The export has reported it, so the next request is refused.
+                    return () -> queued.remove(request);
+                }
                 return () -> {
                     queued.remove(request);
                     count();
@@ -271,5 +281,9 @@ final class TableTransfers {
 
     boolean streamsState() {
         return tables.streamsState();
+    }
+
+    boolean isOnDisk() {
+        return tables.isOnDisk();
     }
 }

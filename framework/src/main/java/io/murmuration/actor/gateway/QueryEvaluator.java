@@ -67,7 +67,13 @@ public final class QueryEvaluator {
                     ? Objects.requireNonNull(context.feed()).answer(asked)
                     : machine.answer(context.state(), query);
         } catch (TableFailed disk) {
-            throw disk;
+            if (disk.kind() != TableFailed.Kind.UNREADABLE) {
+                throw disk;
+            }
+            NotAppliedException.QueryFailed failed = new NotAppliedException.QueryFailed("A query of group " + group
+                    + " failed. " + disk.getMessage() + " Another member may be able to answer it.");
+            failed.addSuppressed(disk);
+            throw failed;
         } catch (Exception | StackOverflowError | OutOfMemoryError | AssertionError | LinkageError thrown) {
             long index = context.index();
             String name = RequestSubmitter.name(SealedTypes.classOf(query));

@@ -140,6 +140,9 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
         SnapshotCoder coder =
                 RecoveredState.coder(actor.getSystem(), replica, context.group().machine(), context.codec(), founded);
         tables = coder.tables();
+        if (tables != null) {
+            lifecycle.attach(tables);
+        }
         snapshots = watch(SnapshotsActor.spawn(actor, "snapshots-behind", replica, coder));
         snapshots.tell(
                 lifecycle.reseeds()

@@ -203,6 +203,14 @@ public final class TableDirectory implements TableFiles {
     }
 
     @Override
+    public boolean hasSeveralSources() {
+        return perform(() -> list(directory).stream()
+                        .filter(entry -> isSource(entry.toString()))
+                        .count()
+                > 1);
+    }
+
+    @Override
     public void retain(Set<String> sources) {
         perform(() -> deleteEntries(name -> isSource(name) && !sources.contains(name)));
     }

@@ -3,6 +3,7 @@ package io.murmuration.actor.table;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.table.TableWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stored snapshot with a source, in the form in which it is sent and backed up. It stays readable when that snapshot
@@ -11,10 +12,12 @@ import io.murmuration.core.model.table.TableWriter;
 public final class TableExport implements AutoCloseable {
     private final TableEnvelope inline;
     private final SourceRows rows;
+    private final TableDamage damage;
     private int writers;
     private boolean closed;
 
-    TableExport(TableEnvelope envelope, SourceRows rows) {
+    TableExport(TableEnvelope envelope, SourceRows rows, TableDamage damage) {
+        this.damage = damage;
         this.inline = envelope.withSource("");
         this.rows = rows;
     }
@@ -48,13 +51,24 @@ public final class TableExport implements AutoCloseable {
         private final TableWriter writer;
         private boolean ended;
 
+        /** The writer cannot continue after it. */
+        private @Nullable TableFailed failure;
+
         private Stream(TableWriter writer) {
             this.writer = writer;
         }
 
         /** Returns the next bytes, which are fewer than asked for only at the end. */
         public byte[] next(int bytes) {
-            return writer.next(bytes);
+            if (failure != null) {
+                throw failure;
+            }
+            try {
+                return writer.next(bytes);
+            } catch (TableFailed failed) {
+                failure = failed;
+                throw damage.report(failed);
+            }
         }
 
         public long position() {

@@ -23,7 +23,7 @@ public interface TableFiles extends AutoCloseable {
         /**
          * Frees the space of dead rows in the background, until the next write. No table or source changes its rows.
          *
-         * @param pinned whether a transfer or backup keeps the old files, so that compacting would only take space
+         * @param pinned whether the files must stay, because they are corrupt or a transfer or backup keeps them
          * @param resized receives the new {@link #diskBytes}
          */
         default void reclaim(BooleanSupplier pinned, LongConsumer resized) {}
@@ -47,6 +47,11 @@ public interface TableFiles extends AutoCloseable {
     File open(String file);
 
     void delete(String source);
+
+    /** Whether there is more than one source. */
+    default boolean hasSeveralSources() {
+        return false;
+    }
 
     /** Deletes all other sources. */
     void retain(Set<String> sources);

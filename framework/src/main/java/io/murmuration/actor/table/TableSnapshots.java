@@ -62,6 +62,7 @@ public final class TableSnapshots implements AutoCloseable {
     private final TableFiles files;
     private final Heap heap;
     private final Sources sources;
+    private final TableDamage damage = new TableDamage();
     /** Null for a plain state, whose table holds only its feed. */
     private final @Nullable EntityState<?> entities;
 
@@ -71,6 +72,7 @@ public final class TableSnapshots implements AutoCloseable {
     /** The open tables, oldest first. Guarded by itself. */
     private final List<WorkingTable> working = new ArrayList<>();
 
+    private volatile boolean leftovers;
     private boolean closed;
 
     public TableSnapshots(Settings settings, Heads heads, TableFiles files, Heap heap) {
@@ -84,6 +86,10 @@ public final class TableSnapshots implements AutoCloseable {
                 ? RowTable.empty(settings.codec())
                 : RowTable.empty(settings.codec(), Kinds.of(entities.schema()).initials());
         this.share = settings.disk() == null ? null : settings.disk().join();
+    }
+
+    public TableDamage damage() {
+        return damage;
     }
 
     public boolean isOnDisk() {
@@ -170,6 +176,7 @@ public final class TableSnapshots implements AutoCloseable {
                     head -> completed(head, load(snapshot, envelope, head.last().index(), disk)));
             if (!envelope.source().isEmpty()) {
                 sources.add(image.last().index(), envelope::source);
+                leftovers = files.hasSeveralSources();
             }
             return image;
         } catch (RuntimeException | Error failure) {
@@ -302,20 +309,35 @@ public final class TableSnapshots implements AutoCloseable {
         return new TableImport.Result(image, envelope.withSource(source).toBlocks());
     }
 
-    /**
-     * Opens a stored snapshot that has a source; null if that has been deleted, because a later one has replaced it.
-     */
+    /** Opens a stored snapshot that has a source; null if that is corrupt, or a later one has replaced it. */
     public @Nullable TableExport export(Blocks snapshot) {
         TableEnvelope envelope = TableEnvelope.of(snapshot);
-        SourceRows rows = sources.open(envelope.source());
-        return rows == null ? null : new TableExport(envelope, rows);
+        try {
+            SourceRows rows = sources.open(envelope.source());
+            return rows == null ? null : new TableExport(envelope, rows, damage);
+        } catch (TableFailed failure) {
+            if (damage.report(failure).kind() != TableFailed.Kind.CORRUPT) {
+                throw failure;
+            }
+            return null;
+        }
     }
 
     /** The log is based on a snapshot at or above this index, so the earlier ones are being deleted. */
     public void deleteBelow(long index) {
         sources.deleteBelow(index);
+        reclaim();
+    }
+
+    /** Whether an earlier run has left sources besides the one from which this run has started. It does not block. */
+    public boolean hasLeftovers() {
+        return leftovers;
+    }
+
+    /** Begins to free the space of dead rows, without blocking. */
+    public void reclaim() {
         synchronized (working) {
-            working.forEach(table -> table.reclaim(() -> sources.isReadBelow(Long.MAX_VALUE)));
+            working.forEach(table -> table.reclaim(() -> damage.exists() || sources.isReadBelow(Long.MAX_VALUE)));
         }
     }
 
@@ -341,8 +363,8 @@ public final class TableSnapshots implements AutoCloseable {
     }
 
     private WorkingTable newTable() {
-        WorkingTable table =
-                new WorkingTable(files, Objects.requireNonNull(share), settings.keyBytesMax(), this::closeBefore);
+        WorkingTable table = new WorkingTable(
+                files, damage, Objects.requireNonNull(share), settings.keyBytesMax(), this::closeBefore);
         synchronized (working) {
             working.add(table);
         }

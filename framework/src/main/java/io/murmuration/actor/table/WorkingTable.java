@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class WorkingTable implements Backing {
     private static final int IDLE_BATCH_BYTES = 16 << 10;
 
     private final TableFiles files;
+    private final TableDamage damage;
     private final ChangesBudget.Share budget;
     private final long keyBytesOfNode;
     private final Consumer<WorkingTable> earlierCloser;
@@ -40,10 +42,16 @@ final class WorkingTable implements Backing {
     private volatile boolean imported;
     private volatile long diskBytes;
     private volatile @Nullable TableFailed failure;
+    private volatile @Nullable Thread querying;
 
     WorkingTable(
-            TableFiles files, ChangesBudget.Share budget, long keyBytesOfNode, Consumer<WorkingTable> earlierCloser) {
+            TableFiles files,
+            TableDamage damage,
+            ChangesBudget.Share budget,
+            long keyBytesOfNode,
+            Consumer<WorkingTable> earlierCloser) {
         this.files = files;
+        this.damage = damage;
         this.budget = budget;
         this.keyBytesOfNode = keyBytesOfNode;
         this.earlierCloser = earlierCloser;
@@ -166,14 +174,17 @@ final class WorkingTable implements Backing {
         if (open == null) {
             return RowCursor.EMPTY;
         }
-        RowCursor rows = AppliedIndex.hiddenIn(watched(() -> opening.apply(open)));
+        return observed(AppliedIndex.hiddenIn(watched(() -> opening.apply(open))), this::noted);
+    }
+
+    private static RowCursor observed(RowCursor rows, UnaryOperator<TableFailed> onFailure) {
         return new RowCursor() {
             @Override
             public @Nullable Row next() {
                 try {
                     return rows.next();
                 } catch (TableFailed failed) {
-                    throw noted(failed);
+                    throw onFailure.apply(failed);
                 }
             }
 
@@ -187,10 +198,25 @@ final class WorkingTable implements Backing {
     @Override
     public RowCursor unwatchedCursor(byte[] from) {
         TableFiles.Table open = table;
-        return open == null ? RowCursor.EMPTY : AppliedIndex.hiddenIn(open.cursor(from));
+        return open == null ? RowCursor.EMPTY : observed(AppliedIndex.hiddenIn(open.cursor(from)), damage::report);
     }
 
-    /** A query or a comparison only reports its failure to its caller, so the replica learns of it from here. */
+    @Override
+    public void query(Runnable reads) {
+        querying = Thread.currentThread();
+        try {
+            reads.run();
+        } finally {
+            querying = null;
+        }
+    }
+
+    @Override
+    public String damage() {
+        return damage.sentence();
+    }
+
+    /** A query only reports its failure to its caller, so the replica learns of it from here. */
     private <T> T watched(Supplier<T> operation) {
         try {
             return operation.get();
@@ -200,6 +226,11 @@ final class WorkingTable implements Backing {
     }
 
     private TableFailed noted(TableFailed failed) {
+        if (failed.kind() == TableFailed.Kind.CORRUPT
+                && damage.isLasting()
+                && Thread.currentThread().equals(querying)) {
+            return TableFailed.unreadable(failed);
+        }
         if (failure == null && failed.kind() != TableFailed.Kind.CLOSED) {
             failure = failed;
         }

@@ -261,6 +261,11 @@ final class SnapshotSender {
         }
     }
 
+    /** Ends all downloads, because the snapshot cannot be read to its end. */
+    void withdraw() {
+        next(null);
+    }
+
     private void load(SnapshotId id) {
         misses = 0;
         loading = id;

@@ -40,6 +40,13 @@ public final class Snapshots {
     private @Nullable Held newest;
     private @Nullable StateRequester requester;
     private @Nullable LostSnapshotReplacement replacement;
+    private @Nullable TableRepair repair;
+    private List<Peer> others = List.of();
+
+    /** The highest index that this run has held or begun to save. A restart could not use a lower snapshot. */
+    private long highest;
+
+    private boolean repaired;
     /** Whether a snapshot of this node's Machine is being encoded or saved. */
     private boolean taking;
 
@@ -64,6 +71,7 @@ public final class Snapshots {
         this.self = self;
         this.settings = settings;
         this.newest = newest;
+        this.highest = newest == null ? 0 : newest.id().index();
         this.receiver = new SnapshotReceiver(self, settings, out, links);
         this.sender = new SnapshotSender(settings, out);
     }
@@ -88,8 +96,9 @@ public final class Snapshots {
      * @param now the monotonic clock
      */
     public List<Effect> membersAre(Members members, long now) {
+        others = members.othersThan(self);
         if (requester != null) {
-            requester.others(members.othersThan(self));
+            requester.others(others);
         }
         return wake(now);
     }
@@ -125,6 +134,7 @@ public final class Snapshots {
                     "it has " + bytes.size() + " bytes and exceeds murmuration.snapshot-bytes-max ("
                             + settings.bytesMax() + "); raise that on all nodes, or split the state into more groups");
         }
+        highest = Math.max(highest, last.index());
         saves.add(new SaveQueue.Job(last, bytes, checksum, false));
         saveNext();
         return out.take();
@@ -149,7 +159,13 @@ public final class Snapshots {
      * @param index its index
      */
     public List<Effect> saved(long index) {
-        durable(saves.ended(index));
+        SaveQueue.Job job = saves.ended(index);
+        if (repairs(job)) {
+            // The download never ends, so no snapshot of the corrupt table follows it.
+            repaired = true;
+            return out.take();
+        }
+        durable(job);
         saveNext();
         return out.take();
     }
@@ -172,7 +188,8 @@ public final class Snapshots {
             takeEnded(index, false);
         }
         saveNext();
-        return out.take();
+        // Pekko deletes what the store had at that index.
+        return newest != null && newest.id().index() == index ? unreadable(newest.id(), now) : out.take();
     }
 
     /**
@@ -206,13 +223,13 @@ public final class Snapshots {
      */
     public List<Effect> receive(Peer from, SnapshotRpc message, long now) {
         if (message instanceof SnapshotPull probe && DownloadProbe.isProbe(probe.id())) {
-            sender.probe(from, probe, newest, now);
+            sender.probe(from, probe, withholds(now) ? null : newest, now);
         } else if (message instanceof SnapshotChunk answer && DownloadProbe.isProbe(answer.id())) {
             receiver.probed(from, answer.id(), answer.offset(), now);
         } else if (message instanceof SnapshotGone answer && DownloadProbe.isProbe(answer.id())) {
             receiver.probed(from, answer.id(), 0, now);
         } else if (message instanceof SnapshotPull pull) {
-            sender.pull(from, pull, newest, now);
+            sender.pull(from, pull, withholds(now) ? null : newest, now);
         } else if (message instanceof SnapshotArrived arrived) {
             sender.arrived(from, arrived.id(), newest);
         } else if (message instanceof SnapshotChunk chunk) {
@@ -221,10 +238,12 @@ public final class Snapshots {
             if (receiver.gone(from, gone.id()) && requester != null) {
                 requester.askNow(now);
             }
-        } else if (message instanceof SnapshotWanted wanted) {
+        } else if (message instanceof SnapshotWanted wanted && !withholds(now)) {
             wanted(from, wanted.index(), now);
         } else if (message instanceof SnapshotHeld held) {
             if (requester != null && held.snapshot().id().index() >= requester.index()) {
+                receiver.fetch(held.snapshot(), now);
+            } else if (canRepair(held.snapshot().id().index())) {
                 receiver.fetch(held.snapshot(), now);
             }
         }
@@ -371,6 +390,7 @@ public final class Snapshots {
      * @param index its index
      */
     public List<Effect> installed(long index) {
+        repair = null;
         receiver.ended(index);
         if (requester != null && index >= requester.index()) {
             requester = null;
@@ -408,6 +428,9 @@ public final class Snapshots {
         if (requester != null) {
             requester.wake(receiver.busy(now), now);
         }
+        if (repair != null) {
+            repair.wake(requester == null ? others : List.of(), highest, receiver.busy(now), now);
+        }
         if (replacement != null) {
             replacement.wake(taking, now);
         }
@@ -418,6 +441,7 @@ public final class Snapshots {
     public long wakeAt() {
         long at = Deadline.earlier(receiver.wakeAt(), sender.wakeAt());
         at = replacement == null ? at : Deadline.earlier(at, replacement.askAt());
+        at = repair == null ? at : Deadline.earlier(at, repair.askAt());
         return requester == null ? at : Deadline.earlier(at, requester.askAt());
     }
 
@@ -450,6 +474,50 @@ public final class Snapshots {
         return covered >= index && holds(index);
     }
 
+    /**
+     * A read has found the table corrupt. The replica keeps it, and downloads another member's snapshot beside it.
+     *
+     * @param now the monotonic clock
+     */
+    public List<Effect> damaged(long now) {
+        sender.withdraw();
+        if (settings.table() != SnapshotSettings.Table.DISK) {
+            // The rows in the heap are intact.
+            return newest == null ? out.take() : unreadable(newest.id(), now);
+        }
+        repair = repair == null ? new TableRepair(settings, out, now) : repair;
+        repair.readFailed(now);
+        return wake(now);
+    }
+
+    /** Whether a replacement is arriving. No local snapshot may be saved then, because it would overtake that. */
+    public boolean isRepairing(long now) {
+        return repair != null && receiver.busy(now);
+    }
+
+    /** Whether the replacement is the newest durable snapshot, so that the replica must restart from it. */
+    public boolean isRepaired() {
+        return repaired;
+    }
+
+    /** Whether the other members have had their time to replace a corrupt table, and none is doing so. */
+    public boolean lacksRepair(long now) {
+        return repair != null && repair.hasAskedInVain() && !receiver.busy(now);
+    }
+
+    private boolean withholds(long now) {
+        return repair != null && repair.withholds(now);
+    }
+
+    private boolean repairs(SaveQueue.Job job) {
+        return job.pulled() && canRepair(job.last().index());
+    }
+
+    /** A Machine without a state needs no restart, because Log installs the snapshot. */
+    private boolean canRepair(long index) {
+        return repair != null && requester == null && index >= highest;
+    }
+
     /** Offers a snapshot that reaches the index, or takes one for the requester's next retry. */
     private void wanted(Peer from, long index, long now) {
         Held held = newest;
@@ -467,13 +535,14 @@ public final class Snapshots {
     }
 
     /**
-     * Never saves at an index that a durable snapshot reaches. After a failed save, Pekko deletes the snapshot with
-     * that sequence number, which would be the durable one.
+     * Only a repair saves at an index that a durable snapshot reaches. After a failed save, Pekko deletes the snapshot
+     * with that sequence number, which would be the durable one.
      */
     private void saveNext() {
         for (SaveQueue.Job job = saves.next(); job != null; job = saves.next()) {
             long index = job.last().index();
-            if (!holds(index)) {
+            if (!holds(index) || repairs(job)) {
+                highest = Math.max(highest, index);
                 out.emit(new Effect.Save(job.last(), job.bytes()));
                 return;
             }

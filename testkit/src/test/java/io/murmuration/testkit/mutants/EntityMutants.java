@@ -92,17 +92,14 @@ final class EntityMutants {
                         .caughtBy("SAME_STATE", "LOGGED_RESULT", "TRUE_READ", "MANAGED_STATE")
                         .from(11),
                 Mutant.of("corrupt table not refilled", SOURCE, "the replica fails again and again")
-                        .patch(
-                                "actor/driver/ReplicaLifecycle.java",
-                                "reseeds = true; return \" This replica discards",
-                                "return \" This replica discards")
+                        .patch("actor/driver/ReplicaLifecycle.java", "mayResume |= !reseeds; reseeds = true;", "")
                         .withEntities("DAMAGED_TABLE")
                         .caughtBy("TABLE_REFILLS"),
                 Mutant.of("table failure blamed on the fold", SOURCE, "a disk error rejects a command")
                         .patch("core/apply/Evaluator.java", "thrown instanceof TableFailed disk ? disk :", "")
                         .withEntities("DAMAGED_TABLE")
                         .caughtBy("REJECTION_STANDS", "CORE")
-                        .from(14),
+                        .from(19),
                 Mutant.of("last rows of a snapshot not imported", SOURCE, "a table that moves to disk loses entities")
                         .patch(
                                 WORKING,

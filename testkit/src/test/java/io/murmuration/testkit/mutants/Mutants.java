@@ -61,6 +61,7 @@ final class Mutants {
         all.addAll(UpgradeMutants.activation());
         all.addAll(UpgradeMutants.pausing());
         all.addAll(ActivationMutants.all());
+        all.addAll(RepairMutants.all());
         all.addAll(VersionMutants.activation());
         all.addAll(IncidentMutants.forks());
         all.addAll(IncidentMutants.groups());

@@ -54,10 +54,7 @@ final class SnapshotMutants {
                         .patch(SNAPSHOTS, "takeEnded(index, false);", "")
                         .caughtByUnitTest(TESTS + "notifiesTheMachineWhenEncodingOrSavingASnapshotFails"),
                 Mutant.of("durable snapshot overwritten", "snapshots", "a failed save would delete a durable snapshot")
-                        .patch(
-                                SNAPSHOTS,
-                                "if (!holds(index)) { out.emit(new Effect.Save",
-                                "if (true) { out.emit(" + "new Effect.Save")
+                        .patch(SNAPSHOTS, "if (!holds(index) || repairs(job)) {", "if (true) {")
                         .patch(SNAPSHOTS, "return; } durable(saves.ended(index)); }", "return; } }")
                         .caughtByUnitTest(TESTS + "savesNothingAtAnIndexThatItHoldsAlready"),
                 Mutant.of(

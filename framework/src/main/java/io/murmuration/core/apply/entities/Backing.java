@@ -26,8 +26,8 @@ public interface Backing {
     RowCursor range(byte[] from, byte[] until, boolean descending);
 
     /**
-     * A cursor whose exceptions do not become the {@link #failure}. Otherwise the scan after each start would keep a
-     * replica down for a corrupt block that no request needs.
+     * A cursor whose exceptions become the {@link #damage} instead of the {@link #failure}, so that a replica does not
+     * stop for a corrupt block that no request needs.
      */
     RowCursor unwatchedCursor(byte[] from);
 
@@ -63,6 +63,12 @@ public interface Backing {
     /** The first failure on any thread, or null. */
     @Nullable
     TableFailed failure();
+
+    /** Describes the corruption with which the replica continues, or is empty. */
+    String damage();
+
+    /** Runs reads that change nothing, on the Machine's thread. They may throw {@link TableFailed.Kind#UNREADABLE}. */
+    void query(Runnable reads);
 
     /** Closes the replica's earlier tables, which this one has replaced. It may block. */
     void closeEarlier();

@@ -36,7 +36,7 @@ public final class EntityHash implements AutoCloseable {
         this.indices = indices;
         this.table = table;
         this.schema = StoredSchema.read(table);
-        this.rows = table.cursor();
+        this.rows = table.unwatchedCursor(new byte[0]);
     }
 
     /** Captures the entities of the current state, on the Machine's thread; null if it has none. */

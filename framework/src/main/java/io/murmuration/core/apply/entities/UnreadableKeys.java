@@ -2,7 +2,6 @@ package io.murmuration.core.apply.entities;
 
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.core.model.text.Printable;
-import io.murmuration.core.model.text.Remedy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -43,11 +42,12 @@ public final class UnreadableKeys {
         }
         TableFailed failure = slice.failure();
         if (failure != null && failure.kind() != TableFailed.Kind.CLOSED) {
-            aborted = "This node could not check all of its entities. " + failure.getMessage()
+            // The table itself describes its corruption.
+            aborted = "This node could not check all of its entities."
                     + (failure.kind() == TableFailed.Kind.CORRUPT
-                            ? " If the group has other members, " + Remedy.command("verify")
-                                    + " makes this one fetch their table. Otherwise restore a backup."
-                            : " Then restart the node, which repeats the check.");
+                            ? ""
+                            : " " + failure.getMessage() + " Then restart the node, which repeats the check.");
+
         } else if (slice.ended() && failure == null) {
             ended = true;
             unconfirmed.forEach(this::forget);

@@ -10,6 +10,8 @@ public final class TableFailed extends RuntimeException {
     public enum Kind {
         /** Stored data is wrong or missing, so the replica needs another member's. */
         CORRUPT,
+        /** A query has met corruption that no member can repair. Only that query fails. */
+        UNREADABLE,
         /** The disk is full or refuses an operation. The last snapshot is intact, so the replica restarts from it. */
         DISK,
         /** The replica has stopped, or has moved on to a later state. */
@@ -37,6 +39,10 @@ public final class TableFailed extends RuntimeException {
                 Kind.DISK,
                 "The table of entities cannot use the disk (" + finding + "). Free some space, or repair the disk.",
                 cause);
+    }
+
+    public static TableFailed unreadable(TableFailed corruption) {
+        return new TableFailed(Kind.UNREADABLE, String.valueOf(corruption.getMessage()), corruption);
     }
 
     public static TableFailed heapFull() {

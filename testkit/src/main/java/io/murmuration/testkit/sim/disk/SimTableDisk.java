@@ -41,6 +41,7 @@ public final class SimTableDisk {
     private boolean flawsAreTotal;
     private boolean inspecting;
     private boolean full;
+    private byte[] flawedKey = {};
 
     /** How many purges have begun. */
     public long purges;
@@ -48,6 +49,7 @@ public final class SimTableDisk {
     /** How stored rows are corrupt. */
     enum Flaw {
         NONE,
+        ONE_ROW,
         SOME_ROWS,
         ALL_ROWS,
         MISSING,
@@ -136,6 +138,7 @@ public final class SimTableDisk {
 
     void requireReadable(Flaw flaw, byte[] key) {
         boolean hit = flaw == Flaw.ALL_ROWS
+                || (flaw == Flaw.ONE_ROW && Arrays.equals(key, flawedKey))
                 || (flaw == Flaw.SOME_ROWS && (flawsAreTotal || Math.floorMod(Arrays.hashCode(key), 4) == 0));
         if (hit && !inspecting) {
             throw TableFailed.corrupt("a block has a wrong checksum", null);
@@ -245,6 +248,14 @@ public final class SimTableDisk {
         });
     }
 
+    /** Corrupts one row, in the open tables and the newest snapshot's source. */
+    public void damageRow(byte[] key) {
+        everDamaged = true;
+        flawedKey = key.clone();
+        Objects.requireNonNull(current).damage(Flaw.ONE_ROW);
+        damageNewest(source -> source.with(Flaw.ONE_ROW));
+    }
+
     private void damageNewest(UnaryOperator<Source> damage) {
         Map.Entry<Long, Blocks> newest = disk.snapshots().lastEntry();
         if (newest != null) {
@@ -286,7 +297,7 @@ public final class SimTableDisk {
         refilling = true;
     }
 
-    /** Another member's snapshot has replaced the replica's own. */
+    /** Another member's snapshot has replaced the replica's own, or the replica has waited for one in vain. */
     public void refilled() {
         refilling = false;
     }

@@ -81,6 +81,11 @@ final class SimTableFiles implements TableFiles {
     }
 
     @Override
+    public boolean hasSeveralSources() {
+        return disk.copy().size() > 1;
+    }
+
+    @Override
     public void retain(Set<String> sources) {
         requireOpen();
         disk.delete(name -> !sources.contains(name));

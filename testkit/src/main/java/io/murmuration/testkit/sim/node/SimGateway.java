@@ -251,7 +251,8 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
     @Override
     public void readThrew(Throwable thrown) {
         // As in production, a read is repeated after the replica has stopped. It does not stop for a closed table.
-        if (!(thrown instanceof TableFailed disk) || disk.kind() == TableFailed.Kind.CLOSED) {
+        Throwable cause = thrown.getSuppressed().length == 1 ? thrown.getSuppressed()[0] : thrown;
+        if (!(cause instanceof TableFailed disk) || disk.kind() == TableFailed.Kind.CLOSED) {
             throw new FailedCheck(thrown);
         }
     }

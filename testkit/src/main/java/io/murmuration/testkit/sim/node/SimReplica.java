@@ -82,6 +82,8 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
                 node.environment().observer().halts(node, update.halt());
             } else if (message instanceof GroupMessage.Deleted && !lifecycle.leaving()) {
                 node.environment().observer().deleted(node);
+            } else if (message instanceof GroupMessage.NoOtherTable) {
+                node.disk().tables().refilled();
             }
             lifecycle.receive((GroupMessage) message);
         }
@@ -101,6 +103,9 @@ final class SimReplica extends SimActor implements ReplicaLifecycle.Actors {
 
         SimSnapshotReader reader = new SimSnapshotReader(node, Objects.requireNonNull(groupId()), journal.founded());
         tables = node.group().hasTable() ? SimTables.open(reader) : null;
+        if (tables != null) {
+            lifecycle.attach(tables.snapshots);
+        }
         boolean reseeds = tables != null && node.reseeds();
         Image<?> snapshot = reseeds ? null : tables != null ? tables.loadNewest() : loadNewest(reader);
         point = snapshot == null

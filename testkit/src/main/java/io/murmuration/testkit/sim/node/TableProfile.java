@@ -26,7 +26,7 @@ public final class TableProfile {
 
     private final Object initial;
     private final SimRandom random;
-    private final double diskShare;
+    private double diskShare;
     private final long changesBytes;
     private final int chunkBytesMin;
     private final Map<SimHost, Pick> picks = new HashMap<>();
@@ -47,6 +47,11 @@ public final class TableProfile {
         this.random = SimRandom.named(seed, "tables");
         this.diskShare = random.pick(DISK_SHARES);
         this.changesBytes = (long) ((hasFewEntities() ? 300 : 1_200) * StrictMath.pow(30, random.nextDouble()));
+    }
+
+    /** Makes every later process keep its tables on disk. */
+    public void alwaysOnDisk() {
+        diskShare = 1;
     }
 
     /** Limits the multiplier of the callers if each command may create an entity, because snapshots check them all. */
