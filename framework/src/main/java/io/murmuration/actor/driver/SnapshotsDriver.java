@@ -5,6 +5,8 @@ import io.murmuration.actor.PurgeStep;
 import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.StatusPart;
 import io.murmuration.actor.Wire;
+import io.murmuration.actor.memory.Heap;
+import io.murmuration.actor.memory.HeapClaim;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.actor.table.TableDamage;
@@ -64,6 +66,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     private final Storage storage;
     private final NodeMemory memory;
     private final WakeTimer timer;
+    private final HeapClaim claim;
     private int abandoned;
     private boolean tablesOnDisk;
     private DiskSpace.@Nullable Claim nextSnapshot;
@@ -82,6 +85,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     public SnapshotsDriver(ReplicaId replica, Snapshots core, ReplicaHost host, Storage storage, NodeMemory memory) {
         this.memory = memory;
+        this.claim = new HeapClaim(memory.heap());
         this.replica = replica;
         this.core = core;
         this.host = host;
@@ -162,6 +166,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         if (nextSnapshot != null) {
             nextSnapshot.release();
         }
+        claim.close();
         if (tables != null) {
             tables.stop();
         }
@@ -243,18 +248,26 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
             return List.of();
         }
         host.accepted(wire);
-        if (rpc instanceof SnapshotRpc.SnapshotChunk chunk
-                && chunk.offset() >= MEASURED_OFFSET_MIN
-                && (tables == null || !tables.streamsState())
-                && !memory.heap().canLoad(0)) {
-            boolean downloading = core.view(now).incoming() != null;
+        if (rpc instanceof SnapshotRpc.SnapshotChunk chunk && !hasRoomFor(chunk, now)) {
             List<Effect> effects = core.heapFull(now);
-            if (downloading && core.view(now).incoming() == null && ++abandoned > ABANDONED_MAX) {
+            if (++abandoned > ABANDONED_MAX) {
                 throw TableFailed.heapFull();
             }
             return effects;
         }
         return core.receive(wire.from(), rpc, now);
+    }
+
+    private boolean hasRoomFor(SnapshotRpc.SnapshotChunk chunk, long now) {
+        SnapshotsView.IncomingSnapshot incoming = core.view(now).incoming();
+        if (incoming == null || incoming.whole() || (tables != null && tables.streamsState())) {
+            return true;
+        }
+        // Rows are copied out of the download. Events on disk take no heap, and only they may make it large.
+        int copies = tables == null ? 1 : tables.isOnDisk() ? 0 : 2;
+        long missing = Math.max(0, copies * incoming.held().size() - incoming.received());
+        return claim.take(missing, Heap.SNAPSHOT_SPARE_PERCENT)
+                && (chunk.offset() < MEASURED_OFFSET_MIN || memory.heap().canLoad(0));
     }
 
     /** The state is mutable, so the state machine must take the snapshot again with folding paused. */
@@ -329,6 +342,9 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     @Override
     public void perform(List<Effect> effects) {
+        if (!core.isReceiving()) {
+            claim.close();
+        }
         for (Effect effect : effects) {
             host.beforeEffect(effect);
             effect.to(this);

@@ -20,4 +20,9 @@ public interface Heap {
     default boolean canEncode(long bytes) {
         return fits(bytes, SNAPSHOT_SPARE_PERCENT);
     }
+
+    /** Adds to the bytes that {@link HeapClaim}s are about to allocate, and returns their sum. */
+    default long claim(long bytes) {
+        return bytes;
+    }
 }

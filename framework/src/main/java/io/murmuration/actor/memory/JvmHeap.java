@@ -6,6 +6,7 @@ import java.lang.ref.SoftReference;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -18,6 +19,7 @@ final class JvmHeap implements Heap {
     private final BooleanSupplier dataIsFull;
     private final LongSupplier used;
     private final LongSupplier survived;
+    private final AtomicLong claimed = new AtomicLong();
 
     JvmHeap(BooleanSupplier dataIsFull) {
         this(dataIsFull, JvmHeap::usedNow, JvmHeap::usedAfterLastCollection);
@@ -27,6 +29,11 @@ final class JvmHeap implements Heap {
         this.dataIsFull = dataIsFull;
         this.used = used;
         this.survived = survived;
+    }
+
+    @Override
+    public long claim(long bytes) {
+        return claimed.addAndGet(bytes);
     }
 
     @Override
@@ -58,7 +65,7 @@ final class JvmHeap implements Heap {
     @Override
     public boolean fits(long bytes, int sparePercent) {
         long usedMax = Runtime.getRuntime().maxMemory() / 100 * (100 - sparePercent) - bytes;
-        return used.getAsLong() <= usedMax || fitsWithoutGarbage(usedMax);
+        return used.getAsLong() <= usedMax || (usedMax > 0 && fitsWithoutGarbage(usedMax));
     }
 
     private synchronized boolean fitsWithoutGarbage(long usedMax) {

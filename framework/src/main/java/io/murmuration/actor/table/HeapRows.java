@@ -1,6 +1,7 @@
 package io.murmuration.actor.table;
 
 import io.murmuration.actor.memory.Heap;
+import io.murmuration.actor.memory.HeapClaim;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.TableEnvelope;
@@ -12,14 +13,18 @@ import java.util.function.Consumer;
 
 /** Collects the rows of a snapshot for a table in the heap. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-final class HeapRows implements Consumer<Row> {
+final class HeapRows implements Consumer<Row>, AutoCloseable {
     private static final int MEASURE_EVERY_BYTES = 256 << 10;
     private static final int ROW_OVERHEAD = 128;
 
     /** Building the tree takes another node for each row. */
     private static final long NODE_BYTES = 40;
 
+    /** The least that a row takes besides its size in a snapshot. */
+    private static final long ROW_OVERHEAD_MIN = 64;
+
     private final Heap heap;
+    private final HeapClaim claim;
     private final List<KeyTree.Node<byte[]>> nodes = new ArrayList<>();
     private long unmeasured;
 
@@ -33,6 +38,12 @@ final class HeapRows implements Consumer<Row> {
                             + " murmuration.snapshot-bytes-max. Set murmuration.entities.storage = disk.",
                     null);
         }
+        claim = new HeapClaim(heap);
+        // A snapshot that has been in a heap before must open if it can.
+        int spare = envelope.source().isEmpty() ? 0 : Heap.SNAPSHOT_SPARE_PERCENT;
+        if (!claim.take(envelope.rowBytes() + ROW_OVERHEAD_MIN * envelope.rows(), spare)) {
+            throw TableFailed.heapFull();
+        }
     }
 
     @Override
@@ -40,6 +51,7 @@ final class HeapRows implements Consumer<Row> {
         nodes.add(new KeyTree.Node<>(row.key(), row.value(), 0));
         unmeasured += ROW_OVERHEAD + Row.size(row.key(), row.value());
         if (unmeasured >= MEASURE_EVERY_BYTES) {
+            claim.allocated(unmeasured);
             unmeasured = 0;
             if (!heap.canLoad(nodes.size() * NODE_BYTES)) {
                 throw TableFailed.heapFull();
@@ -49,5 +61,10 @@ final class HeapRows implements Consumer<Row> {
 
     List<KeyTree.Node<byte[]>> nodes() {
         return nodes;
+    }
+
+    @Override
+    public void close() {
+        claim.close();
     }
 }

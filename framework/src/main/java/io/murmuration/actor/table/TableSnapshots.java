@@ -207,9 +207,10 @@ public final class TableSnapshots implements AutoCloseable {
     private RowTable load(Blocks snapshot, TableEnvelope envelope, long index, @Nullable WorkingTable disk) {
         String source = envelope.source();
         if (disk == null) {
-            HeapRows rows = new HeapRows(envelope, settings.bytesMax(), heap);
-            read(snapshot, envelope, index, rows);
-            return empty.holding(rows.nodes(), envelope.rowBytes());
+            try (HeapRows rows = new HeapRows(envelope, settings.bytesMax(), heap)) {
+                read(snapshot, envelope, index, rows);
+                return empty.holding(rows.nodes(), envelope.rowBytes());
+            }
         }
         if (source.isEmpty() || SourceRows.isFile(source)) {
             read(snapshot, envelope, index, disk::add);

@@ -335,4 +335,8 @@ final class SnapshotReceiver {
             importFailed(number, why, now);
         }
     }
+
+    boolean isReceiving() {
+        return in(SnapshotDownload.Phase.BYTES) != null;
+    }
 }

@@ -465,6 +465,11 @@ public final class Snapshots {
         return newest;
     }
 
+    /** Whether a download still lacks chunks. */
+    public boolean isReceiving() {
+        return receiver.isReceiving();
+    }
+
     public boolean isTaking() {
         return taking;
     }
@@ -598,7 +603,12 @@ public final class Snapshots {
 
     /** Frees the chunks of a download, which starts again later. Returns no effects if none is receiving chunks. */
     public List<Effect> heapFull(long now) {
-        receiver.abandon("It does not fit in the heap. If this recurs, raise the heap.", now);
+        receiver.abandon(
+                "It does not fit in the heap. If this recurs, raise the heap"
+                        + (settings.table() == SnapshotSettings.Table.HEAP
+                                ? ", or set murmuration.entities.storage = disk."
+                                : "."),
+                now);
         return out.take();
     }
 }

@@ -27,4 +27,16 @@ final class JvmHeapTest {
         assertThat(new JvmHeap(() -> true, () -> MAX / 100 * 93, () -> 0).canLoad(0))
                 .isTrue();
     }
+
+    @Test
+    void twoLoadsDoNotCountOnTheSameRoom() {
+        Heap heap = new JvmHeap(() -> false, () -> 0, () -> 0);
+        HeapClaim first = new HeapClaim(heap);
+        HeapClaim second = new HeapClaim(heap);
+
+        assertThat(first.take(MAX / 2, 10)).isTrue();
+        assertThat(second.take(MAX / 2, 10)).isFalse();
+        first.close();
+        assertThat(second.take(MAX / 2, 10)).isTrue();
+    }
 }

@@ -42,6 +42,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a replica does when committed entries exceed its node's memory budget. */
 final class ScarceMemoryTest {
@@ -145,8 +146,9 @@ final class ScarceMemoryTest {
         assertThat(folded).hasValue(dryRuns);
     }
 
-    @Test
-    void aDownloadWithoutRoomIsRetriedBeforeItStopsTheReplica() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1 << 20})
+    void aDownloadWithoutRoomIsRetriedBeforeItStopsTheReplica(int offset) {
         Peer self = new Peer("n1", ID);
         SnapshotRpc.SnapshotId id = new SnapshotRpc.SnapshotId(new Peer("n2", ID), 9, 0);
         Snapshots core = new Snapshots(self, new SnapshotSettings(1 << 16, Duration.ofSeconds(1), 1 << 30), null);
@@ -154,7 +156,7 @@ final class ScarceMemoryTest {
         SnapshotsDriver driver = new SnapshotsDriver(new ReplicaId("test", ID, self), core, host, null, memory);
         SnapshotsMessage fetch = new SnapshotsMessage.Fetch(new SnapshotRpc.Held(id, new EntryId(9, 1), 1 << 22));
         Wire chunk =
-                new Wire(ID, id.holder(), new SnapshotRpc.SnapshotChunk(id, 1 << 20, Blocks.of(new byte[1]), false));
+                new Wire(ID, id.holder(), new SnapshotRpc.SnapshotChunk(id, offset, Blocks.of(new byte[1]), false));
         heapHasRoom = false;
 
         for (int minute = 1; minute <= 2; minute++) {
