@@ -82,6 +82,11 @@ public final class CellKeys {
         return key.length == 0 || (key[0] != NO_ENTITY && key[0] != OTHER_KIND);
     }
 
+    /** The key after all entities of the first kind. */
+    public static byte[] endOfFirstKind() {
+        return new byte[] {OTHER_KIND};
+    }
+
     /** Whether this is the key of a cell that is no entity. */
     public static boolean isBelowEntity(byte[] key) {
         return key.length >= SPACE_BYTES && key[0] == NO_ENTITY && key[1] == CELL;

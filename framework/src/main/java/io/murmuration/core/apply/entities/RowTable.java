@@ -654,8 +654,8 @@ public final class RowTable implements Cells, StoredRows {
 
     @Override
     public void scanRows(String from, RowVisitor visitor) {
-        try (RowCursor rows = cursor(from.getBytes(UTF_8))) {
-            for (Row row = rows.next(); row != null && CellKeys.isOfFirstKind(row.key()); row = rows.next()) {
+        try (RowCursor rows = new RangeCursor(this, from.getBytes(UTF_8), CellKeys.endOfFirstKind(), false)) {
+            for (Row row = rows.next(); row != null; row = rows.next()) {
                 String key = new String(row.key(), UTF_8);
                 byte[] value = row.value();
                 used(value);

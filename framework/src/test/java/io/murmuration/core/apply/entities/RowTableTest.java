@@ -65,6 +65,9 @@ final class RowTableTest {
     private RowTable onDisk(int count) {
         Backing disk = (Backing) Proxy.newProxyInstance(
                 Backing.class.getClassLoader(), new Class<?>[] {Backing.class}, (self, method, range) -> {
+                    if (method.getName().equals("memory")) {
+                        return TableMemory.UNLIMITED;
+                    }
                     if (!method.getName().equals("range")) {
                         return method.getName().equals("changesBytesMax") ? 1L << 30 : 0L;
                     }
@@ -91,6 +94,22 @@ final class RowTableTest {
             table = table.with(head, null, taken + 1);
         }
         assertThat(rowsRead).isLessThan(20_000);
+    }
+
+    @Test
+    void pagesPassDeletedEntitiesOnce() {
+        RowTable table = onDisk(1_000);
+        for (int number = 0; number < 999; number++) {
+            table = table.applyEdit(new RowTable.Edit(key(number), Integer.BYTES, Row.DELETED), number + 1);
+        }
+        List<String> found = new ArrayList<>();
+
+        for (int page = 0; page < 10; page++) {
+            table.scanRows("", (key, value, bytes) -> found.add(key));
+        }
+
+        assertThat(found).hasSize(10);
+        assertThat(rowsRead).isLessThan(2_000);
     }
 
     @Test
