@@ -37,7 +37,6 @@ public final class Evaluator<S> {
     private @Nullable FoldFailed observerFailure;
     private FoldMonitor monitor = FoldMonitor.NONE;
     private boolean dryRuns;
-    private boolean copiesWrappers;
 
     // The time of the last command, which the others of its batch share.
     private LogTime time = LogTime.START;
@@ -58,11 +57,6 @@ public final class Evaluator<S> {
     public void reportTo(FoldMonitor folds, boolean asDryRuns) {
         monitor = folds;
         dryRuns = asDryRuns;
-    }
-
-    /** Gives each fold its own copy of the wrappers around the entities, because they may be mutable. */
-    public void copyWrappers() {
-        copiesWrappers = true;
     }
 
     public FoldMonitor monitor() {
@@ -90,12 +84,14 @@ public final class Evaluator<S> {
         Meta meta = metaOf(next);
         Command<?> command = decode(encoded, meta);
         monitor.folds(next, command, dryRuns);
-        Applied<S, ?> result = fold(command, meta, rules);
+        Applied<S, ?> result = fold(command, meta, rules, dryRuns || state.logsResults());
         // A logged result is the same on all replicas, so they compare no digests of its values.
         OutcomeChain chain = state.logsResults() ? null : state.outcomes();
         List<ManagedTables.Prepared> actions;
+        ReplyEncoder.CommandResult outcome;
         try {
             actions = ManagedTables.prepare(result.actions(), codec, chain);
+            outcome = replies.outcome(command, result, chain);
         } catch (Throwable thrown) {
             throw failure(command, meta, thrown);
         }
@@ -106,7 +102,7 @@ public final class Evaluator<S> {
                 encoded,
                 after,
                 table == null ? List.of() : table.editsAt(meta.index()),
-                replies.outcome(command, result, chain),
+                outcome,
                 actions,
                 new Change.Decoded(command, result, table),
                 null,
@@ -126,7 +122,7 @@ public final class Evaluator<S> {
     /** Folds a kept change's command again for any observers, because they receive decoded values. */
     void showToObservers(Change kept) {
         if (observed) {
-            var unused = fold(decode(kept.command(), kept.meta()), kept.meta(), state.foldRules());
+            var unused = fold(decode(kept.command(), kept.meta()), kept.meta(), state.foldRules(), true);
         }
     }
 
@@ -146,16 +142,26 @@ public final class Evaluator<S> {
         return failure;
     }
 
-    private Applied<S, ?> fold(Command<?> command, Meta meta, FoldRules rules) {
+    /** An {@code isolated} fold must leave the wrappers intact, because its result is compared or discarded. */
+    private Applied<S, ?> fold(Command<?> command, Meta meta, FoldRules rules, boolean isolated) {
         S shared = state.stateUnder(rules);
         try {
-            S before = copiesWrappers ? withCopiedWrappers(shared) : shared;
+            S before = isolated && hasMutableWrappers(shared) ? withCopiedWrappers(shared) : shared;
             return state.rules().allowsAnyKey()
                     ? machine.apply(before, command, meta)
                     : Keys.restricted(() -> machine.apply(before, command, meta));
         } catch (Throwable thrown) { // includes the checked exceptions of Kotlin, Scala and Lombok, and Errors
             throw failure(command, meta, thrown);
         }
+    }
+
+    /** Any fold may add a mutable component. Inspects only the application's wrappers around entities. */
+    @SuppressWarnings("deprecation") // EntityState is deprecated for users only
+    private boolean hasMutableWrappers(S shared) {
+        Object own = shared instanceof LoggedWrapper ? ((StateWrapper<?>) shared).content() : shared;
+        return !(own instanceof EntityState<?>)
+                && EntityState.in(own) != null
+                && !codec.isImmutable(Objects.requireNonNull(own));
     }
 
     @SuppressWarnings({"unchecked", "deprecation"}) // a copy of an S; EntityState is deprecated for users only

@@ -58,7 +58,9 @@ final class Application {
         REFUSES_KEYS,
         OBSERVED,
         /** A wrapper with a list that its fold modifies. */
-        WRAPPED
+        WRAPPED,
+        /** With {@link #WRAPPED}: the list is immutable until the first fold replaces it. */
+        LAZY
     }
 
     record Audited<S>(List<String> keys, S content) implements StateWrapper<S> {
@@ -119,14 +121,19 @@ final class Application {
         digests = GroupDigests.of(production);
     }
 
-    private static <S> StateMachine<?> audited(StateMachine<S> own) {
+    private <S> StateMachine<?> audited(StateMachine<S> own) {
+        List<String> none = has(Trait.LAZY) ? List.of() : new ArrayList<>();
         return own.spi()
-                .derive(inner -> StateMachine.startingFrom(new Audited<>(new ArrayList<>(), inner.initial()))
+                .derive(inner -> StateMachine.startingFrom(new Audited<>(none, inner.initial()))
                         .on(Do.class, (state, command, meta) -> {
-                            state.keys().add(command.key());
+                            List<String> keys =
+                                    has(Trait.LAZY) && state.keys().isEmpty() ? new ArrayList<>() : state.keys();
+                            keys.add(command.key());
                             return Applied.of(
-                                    state.withContent(inner.apply(state.content(), command, meta)
-                                            .state()),
+                                    new Audited<>(
+                                            keys,
+                                            inner.apply(state.content(), command, meta)
+                                                    .state()),
                                     "");
                         })
                         .covering(Do.class));

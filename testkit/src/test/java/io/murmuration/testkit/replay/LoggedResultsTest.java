@@ -266,6 +266,37 @@ final class LoggedResultsTest {
     }
 
     @Test
+    void aWrapperThatBecomesMutableStillHasItsChangesLogged() {
+        leader = lead(Trait.ENTITIES, Trait.DEFAULTS, Trait.WRAPPED, Trait.LAZY);
+        leader.run("a", "add 1");
+        leader.run("b", "add 1");
+
+        assertThat(((Application.Audited<?>) leader.replica.state()).keys()).containsExactly("a", "b");
+        assertThat(follow()).isEqualTo(leadersHash());
+    }
+
+    @Test
+    void theFoldForObserversLeavesTheCommittedWrapperUnchanged() {
+        leader = lead(Trait.ENTITIES, Trait.DEFAULTS, Trait.WRAPPED, Trait.OBSERVED);
+        leader.run("a", "add 1");
+        var committed = (Application.Audited<?>) leader.replica.state();
+
+        leader.run("b", "add 1");
+
+        assertThat(committed.keys()).containsExactly("a");
+    }
+
+    @Test
+    void aReplyThatNeedsTooMuchMemoryFailsOnlyItsCommand() {
+        assertThatCode(() -> leader.run("a", "add 10, reply enormous")).doesNotThrowAnyException();
+        assertThat(Lines.of(leader.lastReply)).contains("FOLD_THREW", "OutOfMemoryError");
+
+        leader.run("a", "add 1");
+
+        assertThat(leader.valueOf("a")).isOne();
+    }
+
+    @Test
     void aQueuedCommandDoesNotOvertakeAnUpgrade() {
         leader.application.upgrade = new Do("a", "add 100");
         leader.beforeDryRun = payload -> {

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * The production codec with two changes. Its shapes are fixed, because the real ones include Jackson's version. And it
  * fails for values with the text {@code unreadable}, {@code unstorable} or {@code unwritable}, as it would for
- * unsuitable types.
+ * unsuitable types. The reply {@code enormous} exhausts the heap.
  */
 final class RecordingCodec {
     private RecordingCodec() {}
@@ -34,6 +34,9 @@ final class RecordingCodec {
         }
         if (method.equals("encodeReply") && arguments[0].equals("unwritable")) {
             throw new Codec.CodecException("It is unwritable.", null);
+        }
+        if (method.equals("encodeReply") && arguments[0].equals("enormous")) {
+            throw new OutOfMemoryError("Java heap space");
         }
         return method.endsWith("Shape") ? (Object) 2L : result;
     }

@@ -37,8 +37,7 @@ public final class DryRunCopy {
             boolean mutable = !codec.isImmutable(original);
             AppliedState<?> copy = rest.get();
             if (mutable && copy.schema() != null && copy.rules().storesSchema()) {
-                // Only a wrapper can be mutable, and a result must show what a fold has changed in it.
-                copy.evaluator().copyWrappers();
+                // Only a wrapper can be mutable, and the Evaluator copies that for each fold.
                 copy.replaceState(original);
             } else {
                 copy.replaceState(mutable ? codec.decodeState(codec.encodeState(original, bytesMax)) : original);
