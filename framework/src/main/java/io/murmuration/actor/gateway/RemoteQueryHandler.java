@@ -138,7 +138,7 @@ final class RemoteQueryHandler {
         ReadHandler handler;
         try {
             handler = handlerOf(query.query());
-        } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError unknown) {
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError | LinkageError | AssertionError unknown) {
             release(key);
             send(caller, 0, new Reply.Declined(node + " cannot answer the query: " + QueryEvaluator.describe(unknown)));
             return;
@@ -216,7 +216,7 @@ final class RemoteQueryHandler {
         Encoded encoded;
         try {
             encoded = codec.encodeReply(value, query);
-        } catch (RuntimeException unencodable) {
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError | LinkageError | AssertionError unencodable) {
             return new Reply.Unencodable(
                     "The reply to the query cannot be encoded: " + QueryEvaluator.describe(unencodable));
         }

@@ -108,7 +108,7 @@ final class Answers {
                 throw disk; // the replica stops, and other members answer
             } catch (NotAppliedException.QueryFailed failed) {
                 return new Answer.Failed(String.valueOf(failed.getMessage()));
-            } catch (RuntimeException | StackOverflowError | LinkageError | AssertionError thrown) {
+            } catch (RuntimeException | StackOverflowError | OutOfMemoryError | LinkageError | AssertionError thrown) {
                 return new Answer.Failed("A waiting query of group " + group + " cannot be decoded by a member, or its"
                         + " reply cannot be encoded. Fix its types, or deploy members first: " + describe(thrown));
             } finally {

@@ -9,12 +9,41 @@ import io.murmuration.actor.memory.MemoryPool;
 import io.murmuration.actor.memory.MemoryUse;
 import io.murmuration.actor.memory.NodeMemory;
 import io.murmuration.core.model.ClientRpc;
+import io.murmuration.core.model.Encoded;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 final class RemoteQueryHandlerTest {
+    @Test
+    void aReplyThatNeedsTooMuchMemoryIsReportedToTheClient() {
+        UUID id = new UUID(1, 1);
+        List<Wire> sent = new ArrayList<>();
+        RemoteQueryHandler handler = new RemoteQueryHandler(
+                "n1",
+                new QueryEvaluator("bank", GatewayFixture.MACHINE),
+                new GatewayFixture.TextCodec() {
+                    @Override
+                    public Encoded encode(Object value) {
+                        throw new OutOfMemoryError("Java heap space");
+                    }
+                },
+                (node, wire) -> sent.add(wire),
+                1 << 20,
+                new NodeMemory(() -> 8 << 20, Long.MAX_VALUE, false, Heap.UNLIMITED, () -> 0).pool(MemoryUse.REQUESTS));
+
+        ClientRpc.Query query = new ClientRpc.Query(id, 1, GatewayFixture.text("Sum"), 1_000);
+        handler.serve(id, "web", query, 0, Runnable::run, (read, delay) -> {
+            Object reply = read.query().answer(GatewayFixture.stateAt(1L, 1));
+            CompletionDispatcher completions = new CompletionDispatcher(Runnable::run);
+            completions.decided(read.outcome(), caller -> caller.complete(reply));
+            completions.tell();
+        });
+
+        assertThat(sent).singleElement().asString().contains("cannot be encoded", "OutOfMemoryError");
+    }
+
     @Test
     void queriesOfOtherNodesStayWithinTheBudget() {
         UUID id = new UUID(1, 1);
