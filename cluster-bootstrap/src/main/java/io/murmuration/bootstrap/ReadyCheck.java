@@ -26,7 +26,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * {@link AliveCheck}.
  *
  * <p>A sharded service fails the check while it cannot serve on this node, but not because a replica is moving, a
- * halted replica is no longer assigned to this node, or its placement group lacks a quorum.
+ * halted replica is no longer assigned to this node, or its placement group lacks a quorum. A service that is not
+ * created yet fails it only on a node that serves nothing else.
  *
  * @since 0.1.0
  */

@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Group;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import io.murmuration.sharding.ShardedService;
+import io.murmuration.sharding.Sharding;
 import io.murmuration.testkit.jvm.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +30,30 @@ final class ReadyCheckTest {
         MurmurationNode node = start("on");
         try {
             assertThat(ready(node)).as("nothing was started yet").isFalse();
+
+            node.start(Group.of("tally", Tally.machine()));
+
+            await().atMost(LONG).until(() -> ready(node));
+        } finally {
+            node.stop().toCompletableFuture().get(40, TimeUnit.SECONDS);
+        }
+    }
+
+    record Touch(String key) implements Command<Void> {}
+
+    @Test
+    void aServiceThatLacksNodesFailsTheCheckOnlyIfNothingElseIsServed() throws Exception {
+        MurmurationNode node = start("on");
+        try {
+            StateMachine<Touch> last = StateMachine.startingFrom(new Touch(""))
+                    .on(Touch.class, (state, touch, meta) -> Applied.of(touch))
+                    .covering(Touch.class);
+            ShardedService service = Sharding.get(node.system())
+                    .start(ShardedGroup.of("new", last, Touch.class, Touch::key, new ShardSettings(1, 3)));
+            await().atMost(LONG)
+                    .untilAsserted(
+                            () -> assertThat(service.admin().local().problem()).contains("not created yet"));
+            assertThat(ready(node)).isFalse();
 
             node.start(Group.of("tally", Tally.machine()));
 

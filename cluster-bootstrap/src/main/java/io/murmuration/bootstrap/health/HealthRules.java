@@ -8,6 +8,7 @@ import io.murmuration.actor.status.ReadyRule;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.sharding.Sharding;
+import io.murmuration.sharding.service.RoutedService;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -45,10 +46,16 @@ public final class HealthRules {
         List<ReadyRule.Service> parts = new ArrayList<>();
         for (ShardedService service : Sharding.get(system).services()) {
             String name = service.definition().name();
+            boolean awaitsCreation = service instanceof RoutedService routed && routed.awaitsCreation();
             LocalShards local = service.admin().local();
             services.put(name, local);
             parts.add(new ReadyRule.Service(
-                    name, service.definition().shards(), local.groups(), local.moving(), local.problem() != null));
+                    name,
+                    service.definition().shards(),
+                    local.groups(),
+                    local.moving(),
+                    local.problem() != null,
+                    awaitsCreation));
         }
         return new HealthRules(services, parts);
     }

@@ -66,6 +66,9 @@ final class MemberProbes {
     private List<String> voters = List.of();
     private String leader = "";
 
+    /** Since the replica's start. One that keeps failing at the same entry has a state until it finds a leader. */
+    private boolean hadLeader;
+
     /** Null while the replica is down. */
     private @Nullable MachineActivity machine;
 
@@ -86,12 +89,14 @@ final class MemberProbes {
     void replicaIs(@Nullable MachineActivity running) {
         machine = running;
         leader = "";
+        hadLeader = false;
     }
 
     /** Follows the leader and the voters. A replica that stays down learns of the latter from its lookup. */
     void observe(GatewayMessage message) {
         if (message instanceof GatewayMessage.LeaderIs update && machine != null) {
             leader = Objects.requireNonNullElse(update.leader(), "");
+            hadLeader |= !leader.isEmpty();
         } else if (message instanceof GatewayMessage.AskThese found) {
             votersAre(found.nodes());
         } else if (message instanceof GatewayMessage.ReplicaDown down && voters.isEmpty()) {
@@ -181,8 +186,8 @@ final class MemberProbes {
         if (probe != null && probe.isAnswer()) {
             answered(wire.from().node(), probe);
         } else if (probe != null) {
-            boolean serves = !leader.isEmpty() && releases.own().isEmpty() && isWorking(false);
-            send(wire.from().node(), new MemberProbe(probe.sentAt(), true, serves, leader));
+            boolean works = hadLeader && releases.own().isEmpty() && isWorking(false);
+            send(wire.from().node(), new MemberProbe(probe.sentAt(), true, works, leader));
         }
         return probe != null;
     }

@@ -20,8 +20,10 @@ public final class ReadyRule {
      * @param groups those with a replica on the node, including the placement group
      * @param moving those that are moving to or from the node
      * @param blocked whether the service cannot serve on the node
+     * @param awaitsCreation whether the reason is that its shards do not exist yet
      */
-    public record Service(String name, int shards, Set<String> groups, Set<String> moving, boolean blocked) {
+    public record Service(
+            String name, int shards, Set<String> groups, Set<String> moving, boolean blocked, boolean awaitsCreation) {
         private boolean isPlacement(String group) {
             return group.equals(name + "-placement");
         }
@@ -75,10 +77,11 @@ public final class ReadyRule {
 
     /** A rolling deployment that adds a service must reach all initial members before the service can start. */
     private static boolean awaitsOtherNodes(Service service, List<Judged> replicas) {
-        return replicas.stream()
-                .map(replica -> replica.check().status())
-                .anyMatch(status ->
-                        service.isPlacement(status.group()) && status.replicaRole() == ReplicaRole.BOOTSTRAPPING);
+        return service.awaitsCreation()
+                || replicas.stream()
+                        .map(replica -> replica.check().status())
+                        .anyMatch(status -> service.isPlacement(status.group())
+                                && status.replicaRole() == ReplicaRole.BOOTSTRAPPING);
     }
 
     /** {@return the verdict on a replica, given the node's services at the time of its check} */
@@ -89,7 +92,7 @@ public final class ReadyRule {
                 .findFirst()
                 .orElse(null);
         boolean placement = service != null && service.isPlacement(group);
-        boolean routes = service != null && service.hasShardsElsewhere();
+        boolean routes = service != null && !service.blocked() && service.hasShardsElsewhere();
         boolean relays = check.intact() && check.anotherServes() && (service != null || !check.readsLocally());
         if (check.serves() || relays) {
             return new Judged(check, Verdict.SERVES, !placement || routes);
@@ -109,13 +112,15 @@ public final class ReadyRule {
         Status status = check.status();
         ReplicaRole role = status.replicaRole();
         boolean replaced = role == ReplicaRole.SUPERSEDED || role == ReplicaRole.DUPLICATE;
+        // A replica that is down would not hear a leader. Below this level, running members may be silent too.
+        boolean listens = role == ReplicaRole.BOOTSTRAPPING
+                || (role.votes() && !isIncompatible(status) && status.featureLevel() >= FeatureLevel.KEPT_WORK);
         if (replaced || check.voters().isEmpty() || check.anotherServes() || check.hasSilentLeader()) {
             return Verdict.OWN_FAULT;
         } else if (check.hasSilentMajority()) {
-            // A replica that is down would not hear their leader. Below this level, running members may be silent too.
-            boolean listens = role == ReplicaRole.BOOTSTRAPPING
-                    || (role.votes() && !isIncompatible(status) && status.featureLevel() >= FeatureLevel.KEPT_WORK);
             return listens ? Verdict.NO_CONTACT : Verdict.OWN_FAULT;
+        } else if (!check.intact() && check.hasWorkingMajority(!listens)) {
+            return Verdict.OWN_FAULT;
         }
         return check.answers().isEmpty() && check.voters().size() > 1 ? Verdict.NO_CONTACT : Verdict.SHARED_FAULT;
     }

@@ -43,6 +43,12 @@ public record ReplicaCheck(
         return voters.stream().filter(this::isSilent).count() > voters.size() / 2;
     }
 
+    /** Whether a majority needs only an election to serve without this replica. */
+    boolean hasWorkingMajority(boolean countsSilent) {
+        long silent = countsSilent ? voters.stream().filter(this::isSilent).count() : 0;
+        return silent + answers.values().stream().filter(MemberProbe::works).count() > voters.size() / 2;
+    }
+
     private boolean isSilent(String node) {
         return !node.equals(status.node()) && !answers.containsKey(node);
     }

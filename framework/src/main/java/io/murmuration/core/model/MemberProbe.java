@@ -13,21 +13,26 @@ import org.jspecify.annotations.Nullable;
  * flags, the time, and the UTF-8 of the leader's name.
  *
  * @param sentAt when the question was sent, by its sender's monotonic clock
- * @param serves whether the member has a working state and knows a leader
+ * @param works whether the member has a working state, and has known a leader since it started
  * @param leader the leader that the member knows, or empty
  */
-public record MemberProbe(long sentAt, boolean isAnswer, boolean serves, String leader) {
+public record MemberProbe(long sentAt, boolean isAnswer, boolean works, String leader) {
     private static final UUID NO_GATEWAY = new UUID(0, 0);
     private static final int SERIALIZER = -0x4D454D;
     private static final int HEADER_BYTES = 1 + Long.BYTES;
     private static final int ANSWER = 1;
-    private static final int SERVES = 2;
+    private static final int WORKS = 2;
+
+    /** {@return whether the member has a working state and knows a leader} */
+    public boolean serves() {
+        return works && !leader.isEmpty();
+    }
 
     /** {@return the form that is sent} */
     public ClientRpc wrapped() {
         byte[] name = leader.getBytes(StandardCharsets.UTF_8);
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + name.length)
-                .put((byte) ((isAnswer ? ANSWER : 0) | (serves ? SERVES : 0)))
+                .put((byte) ((isAnswer ? ANSWER : 0) | (works ? WORKS : 0)))
                 .putLong(sentAt)
                 .put(name);
         return new ClientRpc.Answer(
@@ -46,7 +51,7 @@ public record MemberProbe(long sentAt, boolean isAnswer, boolean serves, String 
             return new MemberProbe(
                     bytes.getLong(),
                     (flags & ANSWER) != 0,
-                    (flags & SERVES) != 0,
+                    (flags & WORKS) != 0,
                     StandardCharsets.UTF_8.decode(bytes).toString());
         }
         return null;

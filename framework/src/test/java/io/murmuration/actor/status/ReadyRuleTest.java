@@ -19,7 +19,7 @@ final class ReadyRuleTest {
 
     private List<ReadyRule.Service> services = List.of();
 
-    /** An answer is "serves", "down", or the leader that a member without a state follows. */
+    /** An answer is "serves", "elects", "down", or the leader that a member without a state follows. */
     @ParameterizedTest
     @CsvSource({
         "stopped,         , 0, down down,   true",
@@ -27,6 +27,13 @@ final class ReadyRuleTest {
         "stopped,         , 0, down serves, false",
         "stopped,         , 0, n3,          false",
         "stopped,         , 0, '',          false",
+        "stopped,         , 0, elects down, true",
+        "stopped,         , 0, elects,      false",
+        "stopped,         , 0, elects elects, false",
+        "follower,        , 7, elects elects, false",
+        "forked,          , 0, elects elects, false",
+        "recovering,      , 0, elects elects, false",
+        "recovering,      , 0, serves,      false",
         "forked,          , 0, serves,      false",
         "superseded,      , 0, down down,   false",
         "waiting,         , 0, serves,      false",
@@ -64,7 +71,7 @@ final class ReadyRuleTest {
 
     @Test
     void aNodeWhoseOnlyShardHasStoppedEverywhereStillRoutesToTheOthers() {
-        services = List.of(new ReadyRule.Service("s", 2, Set.of("s-0"), Set.of(), false));
+        services = List.of(new ReadyRule.Service("s", 2, Set.of("s-0"), Set.of(), false, false));
 
         assertThat(isReady(faulty(status("s-0", "stopped", null, 0), "down down")))
                 .isTrue();
@@ -72,14 +79,23 @@ final class ReadyRuleTest {
     }
 
     @Test
-    void aServiceThatCannotServeIsIgnoredOnlyWhileItWaitsForItsInitialMembers() {
-        services = List.of(new ReadyRule.Service("s", 2, Set.of("s-placement"), Set.of(), true));
+    void aServiceThatCannotServeIsIgnoredWhileItWaitsForItsInitialMembers() {
+        services = List.of(new ReadyRule.Service("s", 2, Set.of("s-placement"), Set.of(), true, false));
         ReplicaCheck waiting = faulty(status("s-placement", "founding", null, 0), "");
 
         assertThat(isReady(waiting)).isFalse();
         assertThat(isReady(waiting, serving("other", VOTERS))).isTrue();
         assertThat(isReady(serving("s-placement", VOTERS), serving("other", VOTERS)))
                 .isFalse();
+    }
+
+    @Test
+    void aServiceThatIsNotCreatedYetIsIgnoredOnlyBesideAGroupThatServes() {
+        services = List.of(new ReadyRule.Service("s", 2, Set.of("s-placement"), Set.of(), true, true));
+
+        assertThat(isReady(serving("s-placement", VOTERS))).isFalse();
+        assertThat(isReady(serving("s-placement", VOTERS), serving("other", VOTERS)))
+                .isTrue();
     }
 
     private boolean isReady(ReplicaCheck... checks) {
@@ -98,7 +114,8 @@ final class ReadyRuleTest {
     private static Map<String, MemberProbe> answers(String words) {
         Map<String, MemberProbe> answers = new HashMap<>();
         Stream.of(words.split(" ")).filter(word -> !word.isEmpty()).forEach(word -> {
-            MemberProbe sent = new MemberProbe(1, true, word.equals("serves"), VOTERS.contains(word) ? word : "");
+            String leader = word.equals("serves") ? "n2" : VOTERS.contains(word) ? word : "";
+            MemberProbe sent = new MemberProbe(1, true, word.equals("serves") || word.equals("elects"), leader);
             answers.put(VOTERS.get(answers.size() + 1), MemberProbe.in(sent.wrapped()));
         });
         return answers;

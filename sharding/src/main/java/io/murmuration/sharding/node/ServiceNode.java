@@ -343,6 +343,18 @@ public final class ServiceNode {
         return new LocalShards(host, groups, moving, problem(map, running));
     }
 
+    /** {@return whether this node has done its part, and waits for the service to be created} */
+    public boolean awaitsCreation() {
+        if (!resumed || refused.isDone() || rounds.isStopped() || nameGuard.problem() != null) {
+            return false;
+        }
+        PlacementMap map = group.copy();
+        // Without a map, it has to try first, because it may have lost the disk with its shards.
+        return map.header().revision() > 0
+                ? map.header().assigned() == 0 || Planning.awaited(map) != null
+                : failure != null;
+    }
+
     private boolean isMoving(ShardEntry shard) {
         GroupChange view = replicas.view(shard.number());
         return shard.isMoving(

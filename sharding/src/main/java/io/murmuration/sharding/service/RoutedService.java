@@ -156,6 +156,11 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
         return node.ready();
     }
 
+    /** {@return whether this node has done its part, and waits for the service to be created} */
+    public boolean awaitsCreation() {
+        return node.awaitsCreation();
+    }
+
     @Override
     public ShardAdmin admin() {
         return admin;

@@ -18,6 +18,9 @@ final class ReadinessMutants {
                 Mutant.of("every fault counts as shared", SOURCE, "a disruption budget lets a second replica go")
                         .patch(RULE, "Verdict fault = faultOf(check);", "Verdict fault = Verdict.SHARED_FAULT;")
                         .caughtByUnitTest(TEST + "aShardThatStopsEverywhereLeavesAllNodesReady"),
+                Mutant.of("an election hides a fault", SOURCE, "an eviction during it costs the quorum")
+                        .patch(RULE, "check.hasWorkingMajority(!listens)", "false")
+                        .caughtByUnitTest(TEST + "aStoppedReplicaKeepsItsNodeUnreadyWhileTheOtherVotersHaveNoLeader"),
                 Mutant.of("relaying node is unready", SOURCE, "one cut link takes both its nodes out of service")
                         .patch(RULE, "check.serves() || relays", "check.serves()")
                         .caughtByUnitTest(TEST + "aCutLinkCostsNoNodeItsReadinessUnlessItWasTheLast"),

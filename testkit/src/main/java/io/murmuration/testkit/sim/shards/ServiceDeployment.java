@@ -47,7 +47,8 @@ record ServiceDeployment(ServiceSimulation simulation, Operator operator) implem
                 simulation.service().shards(),
                 local.groups(),
                 local.moving(),
-                local.problem() != null));
+                local.problem() != null,
+                process(host).service().awaitsCreation()));
     }
 
     @Override

@@ -71,6 +71,36 @@ final class ServiceHealthTest {
     }
 
     @Test
+    void aStoppedReplicaKeepsItsNodeUnreadyWhileTheOtherVotersHaveNoLeader() {
+        start(3, 2);
+        stop(0, nodes.subList(0, 1));
+
+        cutBothWays(nodes.get(1), nodes.get(2));
+
+        assertThat(operator.leader(0)).isNull();
+        assertThat(ready()).containsExactly("n2", "n3");
+    }
+
+    @Test
+    void aRestartedNodeIsNotReadyUntilEachOfItsReplicasHasCaughtUp() {
+        start(3, 3);
+        SimProcess leader = simulation.processOf(operator.leader(0));
+        SimProcess restarted = nodes.get(leader == nodes.get(0) ? 1 : 0);
+        cutBothWays(leader, restarted);
+        assertThat(ready()).hasSize(3);
+
+        operator.restart(restarted);
+        for (int poll = 0; poll < 4; poll++) {
+            assertThat(ready()).doesNotContain(restarted.name());
+        }
+
+        assertThat(restarted.isUp()).isTrue();
+        engine.network().calm();
+        pass(10);
+        assertThat(ready()).hasSize(3);
+    }
+
+    @Test
     void aLostQuorumLeavesItsLastMemberReady() {
         start(5, 5);
 
