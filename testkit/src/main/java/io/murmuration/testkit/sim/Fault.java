@@ -191,5 +191,13 @@ public enum Fault {
      *
      * @since 0.4.0
      */
-    PURGE
+    PURGE,
+
+    /**
+     * Only without sharding, and for a workload that does not receive its calls: for six election timeouts, folds and
+     * reads are slow, and additional callers offer two to five times the group's capacity.
+     *
+     * @since 0.5.0
+     */
+    OVERLOAD
 }

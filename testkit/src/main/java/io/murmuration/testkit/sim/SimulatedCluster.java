@@ -524,6 +524,10 @@ public final class SimulatedCluster<S> {
         Trace lines = new Trace(trace);
         Set<Fault> allowed = EnumSet.noneOf(Fault.class);
         allowed.addAll(faults);
+        if (seesReplies(workload)) {
+            // Such a workload expects one call at a time from each caller.
+            allowed.remove(Fault.OVERLOAD);
+        }
         if (!syncDelay.isZero()) {
             // No majority has healthy disks.
             allowed.removeAll(Set.of(Fault.LASTING_FAULTS, Fault.PLANNED_WORK));

@@ -62,6 +62,13 @@ public abstract class EngineGroup implements Environment {
     private final String[] senderNames;
     private @Nullable SimObserver incidentChecker;
 
+    private long workNanos;
+
+    /** The last step in which a Machine has worked, and for how long. */
+    private long workedStep = -1;
+
+    private long workedNanos;
+
     /**
      * @param place the group's index in the run
      * @param crashChance the probability that the process dies before an effect
@@ -272,6 +279,9 @@ public abstract class EngineGroup implements Environment {
     /** Only callers' commands take time, because the load does not limit an application's timers and effects. */
     @Override
     public void folded(SimNode node, long index) {
+        if (!group.hasEntities()) {
+            works(node);
+        }
         SteadyLoad steady = profile.steady;
         ReplicatedLog log = steady == null || engine.isCalm() ? null : node.log();
         if (steady != null
@@ -283,11 +293,31 @@ public abstract class EngineGroup implements Environment {
         }
     }
 
+    /** Sets how long each later fold and read takes. Entities take that time in their dry runs. */
+    public void setWorkNanos(long nanos) {
+        workNanos = nanos;
+    }
+
+    @Override
+    public void works(SimNode node) {
+        if (workNanos > 0) {
+            workedNanos = worked() + workNanos;
+            workedStep = engine.steps();
+            // The step's messages leave before the next step begins.
+            engine.stalled().begin(node, ActorKind.MACHINE, now(), now() + workedNanos + 1);
+        }
+    }
+
+    @Override
+    public long worked() {
+        return workedStep == engine.steps() ? workedNanos : 0;
+    }
+
     /** The messages of a step leave when its folds have ended. */
     private long workLeft(SimNode node, ActorKind actor) {
         return actor == ActorKind.MACHINE && profile.steady != null
                 ? engine.stalled().rest(node, actor, now())
-                : 0;
+                : worked();
     }
 
     @Override

@@ -66,6 +66,14 @@ public interface Environment {
     /** A node's Machine has folded a command of the entry at this index, which may keep it busy. */
     default void folded(SimNode node, long index) {}
 
+    /** A node's Machine runs a fold, a dry run or a read. */
+    default void works(SimNode node) {}
+
+    /** How long the current step has worked. Its node's monotonic clock is that far ahead of {@link #now}. */
+    default long worked() {
+        return 0;
+    }
+
     /** Whether the node's Store deletes obsolete records now. It may do so later, or never. */
     default boolean deletes(SimNode node) {
         return node.random().nextBoolean();

@@ -74,6 +74,7 @@ final class ResultChecker implements FoldInterceptor {
     @Override
     public Applied<?, ?> around(Object before, Command<?> command, Meta meta, Supplier<Applied<?, ?>> fold) {
         if (States.cells(before).isDryRun()) {
+            environment.works(node);
             return logsResults(before) ? evaluate(before, command, meta, fold) : fold.get();
         }
         Evaluation leader = expected.get(meta.index());

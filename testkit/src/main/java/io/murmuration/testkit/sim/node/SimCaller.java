@@ -91,6 +91,7 @@ final class SimCaller implements Executor {
     }
 
     private Indexed<?> read(SimCall call, Object live, long applied) {
+        node.environment().works(node);
         Object state = node.detached(live);
         node.environment().observer().read(node, call, state, applied);
         EntityReads.check(node, call.query, live, state);

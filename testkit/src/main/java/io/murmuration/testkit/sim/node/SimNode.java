@@ -590,7 +590,7 @@ public final class SimNode {
     }
 
     public long nanos() {
-        return clock().nanos(environment.now());
+        return clock().nanos(environment.now() + environment.worked());
     }
 
     public long millis() {

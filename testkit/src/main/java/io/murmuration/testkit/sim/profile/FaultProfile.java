@@ -174,6 +174,9 @@ public final class FaultProfile {
             drawIncident(oneGroup, SimRandom.named(seed, "kind of incident"));
         }
         draw(Fault.VERIFY, LATER);
+        if (steady == null) {
+            draw(Fault.OVERLOAD, 0.1);
+        }
         if (allowed.contains(Fault.PURGE)) {
             faults.add(Fault.PURGE);
         }

@@ -44,6 +44,7 @@ public final class SimClients implements CallLog {
 
     private boolean closing;
     private int open;
+    private int arrivals;
 
     SimClients(RunningGroup group, int count, int crowd, SimApplication application, SimRandom random) {
         this.group = group;
@@ -126,7 +127,7 @@ public final class SimClients implements CallLog {
     public void ended(SimCall call) {
         open--;
         group.checkAvailability(call);
-        if (current[call.caller] == call) {
+        if (call.caller < count && current[call.caller] == call) {
             current[call.caller] = null;
             application.workload().ended(describe(call, call.caller % requestedCount));
             // A caller that got its answer may have restarted before it could record that.
@@ -197,6 +198,16 @@ public final class SimClients implements CallLog {
         return skipped ? next(caller) : command;
     }
 
+    /** Lets an additional client make one call. */
+    void arrive(long timeout) {
+        SimNode node = random.pick(group.nodes());
+        if (node.up() && !group.idle()) {
+            int caller = count + arrivals++;
+            Command<?> command = random.chance(0.2) || group.awaitsDryRuns() ? null : next(caller);
+            call(caller, node, command, command == null ? null : keyOf(command), false, timeout);
+        }
+    }
+
     /** Submits a read that belongs to no client's sequence, so that such reads can overlap. */
     void read(SimNode node, long timeout) {
         ask(
@@ -219,7 +230,9 @@ public final class SimClients implements CallLog {
         SimCall call =
                 new SimCall(history.size() + 1, caller, node.name(), command, local, group.now(), timeout, floor);
         call.key = key;
-        current[caller] = call;
+        if (caller < count) {
+            current[caller] = call;
+        }
         ask(call, node);
     }
 

@@ -123,6 +123,9 @@ public final class Simulation implements Deployment {
         if (profile.has(Fault.PURGE) && steady == null) {
             groups.forEach(group -> group.beginPurges(engine.random("purges")));
         }
+        if (profile.has(Fault.OVERLOAD)) {
+            OverloadPeriod.schedule(groups.get(0), nanos, engine.random("overload"));
+        }
         if (profile.has(Fault.VERIFY)) {
             groups.forEach(group -> group.beginComparisons(engine.random("comparisons")));
         }
