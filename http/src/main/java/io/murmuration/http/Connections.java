@@ -4,7 +4,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -20,15 +23,27 @@ import org.jspecify.annotations.Nullable;
  * {@link Connection}. Pekko HTTP notices a closed socket only while it reads, so this stage always asks for the next
  * request, which needs a pipelining-limit of 2.
  *
+ * <p>A connection beyond the server's limit is not even refused: it waits unread. So that idle ones do not use up that
+ * limit, only some are kept alive.
+ *
  * <p>When the server stops, it also closes each connection after its last response.
  */
 final class Connections extends GraphStage<FlowShape<HttpRequest, HttpRequest>> {
+    private static final HttpHeader CLOSE = HttpHeader.parse("Connection", "close");
+
     private final Inlet<HttpRequest> in = Inlet.create("Connections.in");
     private final Outlet<HttpRequest> out = Outlet.create("Connections.out");
     private final FlowShape<HttpRequest, HttpRequest> shape = FlowShape.of(in, out);
 
     private final Set<Logic> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closing;
+
+    /** Makes a response the last of its connection if more than {@code keptMax} are open. */
+    HttpResponse closingAbove(int keptMax, HttpResponse response) {
+        return open.size() <= keptMax || response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)
+                ? response
+                : response.addHeader(CLOSE);
+    }
 
     /**
      * Ends all waits, also those of other APIs on this port, and closes each connection once its requests have their

@@ -66,15 +66,19 @@ public final class HttpServer implements AutoCloseable {
 
     private Listener listen(Definition api, @Nullable Function<HttpRequest, CompletionStage<HttpResponse>> others) {
         HttpSettings settings = api.settings();
+        ServerSettings pekko = pekkoSettings(api, others != null);
+        // Leaves connections for all requests in flight, and a quarter more for those that are refused.
+        int keptMax = Math.max(settings.requestsMax(), pekko.getMaxConnections() - settings.requestsMax() * 5 / 4 - 1);
         Flow<HttpRequest, HttpResponse, NotUsed> handler = Flow.fromGraph(connections)
                 .mapAsync(1, request -> {
                     String path = request.getUri().getPathString();
                     return others == null || endpoint.serves(path)
                             ? endpoint.handle(request, path)
                             : tracked(others.apply(request));
-                });
+                })
+                .map(response -> connections.closingAbove(keptMax, response));
         try {
-            return new Listener(api, pekkoSettings(api, others != null), handler);
+            return new Listener(api, pekko, handler);
         } catch (CompletionException failed) {
             throw new IllegalStateException(
                     "The HTTP API cannot listen on " + settings.host() + ":" + settings.port()
