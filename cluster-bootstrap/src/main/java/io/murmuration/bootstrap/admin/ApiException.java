@@ -7,6 +7,7 @@ import io.murmuration.bootstrap.admin.json.NodeDocuments.ApiError;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RetryAfter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +79,7 @@ final class ApiException extends RuntimeException {
     }
 
     HttpResponse response() {
-        return Documents.response(status, new ApiError(String.valueOf(getMessage()), code));
+        HttpResponse response = Documents.response(status, new ApiError(String.valueOf(getMessage()), code));
+        return status == 429 ? response.addHeader(RetryAfter.create(1L)) : response;
     }
 }

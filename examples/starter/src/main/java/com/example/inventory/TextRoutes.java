@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RetryAfter;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 
@@ -85,7 +86,7 @@ final class TextRoutes {
         } else if (failure instanceof NotAppliedException.Rejected) {
             return text(409, message);
         }
-        return text(failure instanceof NotAppliedException ? 503 : 504, message);
+        return text(failure instanceof NotAppliedException ? 503 : 504, message).addHeader(RetryAfter.create(1L));
     }
 
     private static HttpResponse text(int status, String body) {

@@ -26,6 +26,7 @@ import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.RetryAfter;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 
@@ -52,6 +53,7 @@ final class ItemRoutes {
                         .exceptionally(failure -> failed(Objects.requireNonNullElse(failure.getCause(), failure)))
                         .thenApply(response -> HttpResponse.create()
                                 .withStatus(response.status())
+                                .addHeaders(response.status() >= 503 ? List.of(RetryAfter.create(1L)) : List.of())
                                 .withEntity(ContentTypes.APPLICATION_JSON, JSON.valueToTree(response.body()) + "\n"))));
         // Pekko's own timeout would answer 503, although the command may be applied.
         return Directives.withoutRequestTimeout(() -> routes);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.NotAppliedException;
 import io.murmuration.OutcomeUnknownException;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
@@ -140,21 +142,36 @@ final class ServiceTest {
 
     @Test
     @Tag("slow")
-    @SuppressWarnings("unchecked") // the proxy has no state
     void aCommandThatOutlastsPekkosTimeoutHasAnUnknownOutcome() throws Exception {
-        Replica<Inventory> late = (Replica<Inventory>) Proxy.newProxyInstance(
+        Supplier<CompletableFuture<?>> late = () -> CompletableFuture.runAsync(
+                () -> {
+                    throw new OutcomeUnknownException("No quorum.");
+                },
+                CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS));
+
+        assertThat(restock(late).statusCode()).isEqualTo(504);
+    }
+
+    @Test
+    void anOverloadedGroupAsksForARetry() throws Exception {
+        var refused = restock(() ->
+                CompletableFuture.failedFuture(new NotAppliedException.Overloaded("Full.", Duration.ofMillis(50))));
+
+        assertThat(refused.statusCode()).isEqualTo(503);
+        assertThat(refused.headers().firstValue("Retry-After")).hasValue("1");
+    }
+
+    @SuppressWarnings("unchecked") // the proxy has no state
+    private HttpResponse<Void> restock(Supplier<CompletableFuture<?>> outcome) throws Exception {
+        Replica<Inventory> replica = (Replica<Inventory>) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {Replica.class},
-                (proxy, method, arguments) -> CompletableFuture.runAsync(
-                        () -> {
-                            throw new OutcomeUnknownException("No quorum.");
-                        },
-                        CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS)));
+                (proxy, method, arguments) -> outcome.get());
         ServerBinding server = Http.get(node.system())
                 .newServerAt("127.0.0.1", 0)
                 .withSettings(ServerSettings.create(ConfigFactory.parseString("pekko.http.server.request-timeout = 1s")
                         .withFallback(node.system().settings().config())))
-                .bind(new ItemRoutes(late).route())
+                .bind(new ItemRoutes(replica).route())
                 .toCompletableFuture()
                 .join();
         URI uri = URI.create("http://127.0.0.1:" + server.localAddress().getPort() + "/items/a/restock?quantity=1");
@@ -163,7 +180,7 @@ final class ServiceTest {
                 .POST(BodyPublishers.noBody())
                 .build();
 
-        assertThat(HTTP.send(request, BodyHandlers.discarding()).statusCode()).isEqualTo(504);
+        return HTTP.send(request, BodyHandlers.discarding());
     }
 
     @Test

@@ -7,13 +7,18 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.japi.function.Function;
 
 /** The bank's HTTP interface of one node, bound to a port. */
 public final class BankServer {
@@ -22,6 +27,9 @@ public final class BankServer {
 
     /** The idle timeout exceeds the longest timeout that a request may set, with time left for the response. */
     private static final Duration IDLE_AT_MOST = Query.TIMEOUT_MAX.plusSeconds(60);
+
+    /** Stays below the limit of connections, because a request on a further one would wait unread. */
+    private static final int REQUESTS_MAX = 1_024;
 
     private final ServerBinding binding;
     private final EventStream events;
@@ -90,8 +98,21 @@ public final class BankServer {
         return Http.get(system)
                 .newServerAt(host, port)
                 .withSettings(settings(system))
-                .bind(route)
+                .bind(limited(system, REQUESTS_MAX, route.handler(system)))
                 .thenApply(binding -> new BankServer(binding, events));
+    }
+
+    /** Refuses the requests beyond {@code max} in flight, and closes their connections. */
+    static Function<HttpRequest, CompletionStage<HttpResponse>> limited(
+            ActorSystem<?> system, int max, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+        Semaphore free = new Semaphore(max);
+        HttpResponse refusal = Problem.of(
+                        429, "overloaded", "Overloaded", "This node has " + max + " requests in flight. Retry later.")
+                .response()
+                .addHeader(HttpHeader.parse("Connection", "close"));
+        return request -> free.tryAcquire()
+                ? handler.apply(request).whenComplete((response, failure) -> free.release())
+                : request.discardEntityBytes(system).completionStage().thenApply(discarded -> refusal);
     }
 
     /** Resolves the host, because a machine's own name often stands for a loopback address. */
@@ -108,6 +129,8 @@ public final class BankServer {
                 .withIdleTimeout(scala.concurrent.duration.Duration.fromNanos(IDLE_AT_MOST.toNanos()));
         // By default Pekko returns 503 for requests in flight at shutdown, which in this API means "not applied".
         return defaults.withTimeouts(timeouts)
+                .withMaxConnections(Math.max(2 * REQUESTS_MAX, defaults.getMaxConnections()))
+                .withBacklog(Math.max(REQUESTS_MAX, defaults.getBacklog()))
                 .withTransparentHeadRequests(true)
                 .withTerminationDeadlineExceededResponse(Problem.stopped().response());
     }

@@ -135,6 +135,9 @@ public final class PageServer implements AutoCloseable {
         Headers headers = exchange.getResponseHeaders();
         PageFiles.HEADERS.forEach(headers::set);
         headers.set("Content-Type", response.contentType());
+        if (response.status() == 503) {
+            headers.set("Retry-After", "1");
+        }
         boolean inBody = response.status() >= 400 && headers(exchange, "prefer").contains(PageFiles.STATUS_IN_BODY);
         int status = inBody ? 200 : response.status();
         byte[] body = response.body().getBytes(StandardCharsets.UTF_8);

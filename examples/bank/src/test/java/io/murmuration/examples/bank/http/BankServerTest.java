@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -57,6 +58,21 @@ class BankServerTest {
                 BankServer.settings(system).getTimeouts().idleTimeout().toMillis();
 
         assertThat(idleMillis).isGreaterThan(Query.TIMEOUT_MAX.toMillis());
+    }
+
+    @Test
+    void requestsBeyondTheLimitAreRefusedUntilOneEnds() throws Exception {
+        CompletableFuture<HttpResponse> answer = new CompletableFuture<>();
+        var handler = BankServer.limited(system, 1, any -> answer);
+        var request = org.apache.pekko.http.javadsl.model.HttpRequest.create();
+        handler.apply(request);
+
+        HttpResponse refused = handler.apply(request).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        answer.complete(HttpResponse.create());
+
+        assertThat(refused.status().intValue()).isEqualTo(429);
+        assertThat(refused.getHeader("Retry-After")).isPresent();
+        assertThat(handler.apply(request)).isCompletedWithValue(answer.join());
     }
 
     /** Pekko usually closes the connection at the deadline, and sends this response if it still can. */
