@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,35 @@ final class Picture {
             paint(paper, latency(count, lines), WIDTH, top, height);
             top += height;
         }
-        PageSize page = new PageSize(0, 0, 2.0 * WIDTH, top);
+        write(paper, new PageSize(0, 0, 2.0 * WIDTH, top), file);
+    }
+
+    /** Draws answered against offered commands, with a dashed line at the capacity. */
+    static void drawPeaks(Map<String, List<Peak>> lines, double capacity, Path file) throws IOException {
+        XYChart chart = chart("3 nodes: commands per second", "offered", "answered");
+        chart.getStyler()
+                .setXAxisLogarithmic(false)
+                .setYAxisLogarithmic(false)
+                .setYAxisMin(0.0)
+                .setYAxisMax(1.2 * capacity);
+        int number = 0;
+        double most = 0;
+        for (Map.Entry<String, List<Peak>> line : lines.entrySet()) {
+            List<Long> offered = line.getValue().stream().map(Peak::offered).toList();
+            List<Double> answered = line.getValue().stream().map(Peak::answered).toList();
+            style(chart.addSeries(line.getKey(), offered, answered), number++);
+            most = Math.max(most, Collections.max(offered));
+        }
+        XYSeries limit = chart.addSeries("capacity", new double[] {0, most}, new double[] {capacity, capacity});
+        limit.setMarker(SeriesMarkers.NONE);
+        limit.setLineColor(Color.GRAY);
+        limit.setLineStyle(new BasicStroke(1, BasicStroke.CAP_BUTT, BasicStroke.JOIN_ROUND, 1, DASHES, 0));
+        VectorGraphics2D paper = new VectorGraphics2D();
+        paint(paper, chart, 0, 0, HEIGHT);
+        write(paper, new PageSize(0, 0, WIDTH, HEIGHT), file);
+    }
+
+    private static void write(VectorGraphics2D paper, PageSize page, Path file) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
             Processors.get("svg").getDocument(paper.getCommands(), page).writeTo(out);
         }
