@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.random;
 import static io.murmuration.testkit.sim.random.ScriptedRun.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.NotAppliedException;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.time.Duration;
@@ -21,6 +22,9 @@ final class OverloadPeriodTest {
         assertThat(calls)
                 .filteredOn(call -> call.status != SimCall.Status.OK)
                 .hasSizeBetween(calls.size() / 5, calls.size() - 10);
+
+        assertThat(calls)
+                .anyMatch(call -> call.command != null && call.failure instanceof NotAppliedException.Overloaded);
 
         int offered = calls.size();
         for (int caller = 0; caller < 50; caller++) {
