@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
         description = "Measures answered against offered commands on three local nodes, through Java and HTTP.")
 final class OverloadBenchmark implements Callable<Integer> {
     private static final int KEYS = 1_000;
-    private static final int IN_FLIGHT = 64;
+    private static final int IN_FLIGHT = 256;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -115,20 +115,18 @@ final class OverloadBenchmark implements Callable<Integer> {
             return nodes.get(call % nodes.size()).ask("k" + call % KEYS).thenApply(Outcome::valueOf);
         };
         Supplier<CompletableFuture<Outcome>> http = http(nodes);
-        answeredPerSecond(http, Duration.ofSeconds(warmUp));
+        answeredPerSecond(http, Duration.ofSeconds(warmUp).multipliedBy(3).dividedBy(4));
+        answeredPerSecond(java, Duration.ofSeconds(warmUp).dividedBy(4));
         double capacity = answeredPerSecond(java, Duration.ofSeconds(seconds).dividedBy(2));
         Checks.check(capacity >= 2, "The group answers almost nothing. Lower --fold-micros.");
         print("Capacity: %,.0f commands per second, with %d in flight", capacity, IN_FLIGHT);
 
         long term = Checks.number(nodes.get(0), "term");
-        CpuTimes before = CpuTimes.now(cluster.processes());
+
         Map<String, List<Peak>> lines = new LinkedHashMap<>();
-        lines.put("Java", peaks("Java", java, capacity));
-        lines.put("HTTP", peaks("HTTP", http, capacity));
-        print(
-                "%nElections: %d. Other processes took %d%% of a core.",
-                Checks.number(nodes.get(0), "term") - term,
-                CpuTimes.now(cluster.processes()).othersPercent(before));
+        lines.put("Java", peaks(cluster, "Java", java, capacity));
+        lines.put("HTTP", peaks(cluster, "HTTP", http, capacity));
+        print("%nElections: %d", Checks.number(nodes.get(0), "term") - term);
         if (picture != null) {
             Picture.drawPeaks(lines, capacity, picture);
         }
@@ -144,7 +142,8 @@ final class OverloadBenchmark implements Callable<Integer> {
     }
 
     /** Half of the capacity is offered before and between the peaks. */
-    private List<Peak> peaks(String api, Supplier<CompletableFuture<Outcome>> caller, double capacity) {
+    private List<Peak> peaks(
+            CounterCluster cluster, String api, Supplier<CompletableFuture<Outcome>> caller, double capacity) {
         long usual = Math.round(capacity / 2);
         Duration time = Duration.ofSeconds(seconds);
         Duration timeout = Duration.ofSeconds(timeoutSeconds);
@@ -152,7 +151,9 @@ final class OverloadBenchmark implements Callable<Integer> {
         print("%n%s at 0.5: %s", api, normal);
         List<Peak> line = new ArrayList<>(List.of(normal));
         for (double load : loads) {
+            CpuTimes start = CpuTimes.now(cluster.processes());
             CompletableFuture<Peak> during = Peak.offer(caller, (long) Math.ceil(load * capacity), time);
+            CpuTimes end = CpuTimes.now(cluster.processes());
             var unused = Peak.offer(caller, usual, timeout);
             Peak after = Peak.offer(caller, usual, timeout.dividedBy(2)).join();
             Peak peak = during.join();
@@ -162,6 +163,12 @@ final class OverloadBenchmark implements Callable<Integer> {
             print(
                     "  one timeout later: %.1f%% answered, p50 %.2f and p99 %.2f times the normal latency",
                     after.percent(Outcome.ANSWERED), after.p50() / normal.p50(), after.p99() / normal.p99());
+            print(
+                    "  percent of a core: %s for the nodes and the callers, %d for other processes",
+                    end.since(start).stream()
+                            .map(used -> 100 * used.toNanos() / (end.at() - start.at()))
+                            .toList(),
+                    end.othersPercent(start));
         }
         return line;
     }
