@@ -62,7 +62,7 @@ final class EntityMutants {
                         .patch(ROWS, "if (node.index() > written) { kept", "if (node.index() > written + 1) { kept")
                         .withEntities("SLOW_DISK")
                         .caughtBy("SAME_STATE", "LOGGED_RESULT", "TRUE_READ")
-                        .from(3),
+                        .from(4),
                 Mutant.of("deletions not written", SOURCE, "a deleted entity returns")
                         .patch(
                                 ROWS,
@@ -90,7 +90,7 @@ final class EntityMutants {
                         .patch(WORKING, "AppliedIndex.require(copy, checkpoint, index);", "")
                         .withEntities("DAMAGED_TABLE")
                         .caughtBy("SAME_STATE", "LOGGED_RESULT", "TRUE_READ", "MANAGED_STATE")
-                        .from(11),
+                        .from(12),
                 Mutant.of("corrupt table not refilled", SOURCE, "the replica fails again and again")
                         .patch("actor/driver/ReplicaLifecycle.java", "mayResume |= !reseeds; reseeds = true;", "")
                         .withEntities("DAMAGED_TABLE")
@@ -186,7 +186,7 @@ final class EntityMutants {
                         .patch(MACHINE, "writeUncheckedChanges();", "")
                         .withEntities("CRASH", "UPGRADE")
                         .caughtBy("TABLE_BOUNDED")
-                        .from(24),
+                        .from(45),
                 Mutant.of("folds ignore the node's excess", SOURCE, "many shards exhaust the heap")
                         .patch(MACHINE, "!memory.admits(TableMemory.Use.CHANGES)", "count < 0")
                         .caughtByUnitTest(TEST + "foldsWaitWhileOtherGroupsExceedTheirShares"),

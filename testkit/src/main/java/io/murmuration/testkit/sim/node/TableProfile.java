@@ -43,7 +43,7 @@ public final class TableProfile {
         // Four smaller chunks in each round trip would make a snapshot slower than a log of a hundred times its size.
         this.chunkBytesMin = distant ? LinkWindow.PIECE_BYTES_MIN : CHUNK_BYTES_MIN;
         this.initial = initial;
-        this.neighboursLend = SimRandom.named(seed, "lending").chance(0.2);
+        this.neighboursLend = SimRandom.named(seed, "neighbours").chance(0.2);
         this.random = SimRandom.named(seed, "tables");
         this.diskShare = random.pick(DISK_SHARES);
         this.changesBytes = (long) ((hasFewEntities() ? 300 : 1_200) * StrictMath.pow(30, random.nextDouble()));
