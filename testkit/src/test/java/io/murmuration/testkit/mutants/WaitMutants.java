@@ -32,7 +32,7 @@ final class WaitMutants {
                         .patch(TABLE, "index >= watched.index ||", "index >= 0 ||")
                         .caughtByUnitTest(TEST + "neverGoesBackToAnAnswerThatArrivesLate"),
                 Mutant.of("erased replica fails its waiters", SOURCE, "a wait does not survive a recovery")
-                        .patch("sharding/routing/RoutedWait.java", "isTemporary(failure) &&", "number < 0 &&")
+                        .patch("sharding/routing/RoutedWait.java", "&& !routes.isClosed()", "&& false")
                         .withWaiters("LOST_MAJORITY")
                         .caughtBy("TRUE_WAIT"));
     }
