@@ -104,6 +104,16 @@ final class StopRuleTest {
     }
 
     @Test
+    void unreadableValuesOfOneGroupExcuseNoOtherGroup() {
+        group("g", "n1", "n2", "n3");
+        group("old", "n4", "n5", "n1");
+        finding(replica("n2"), "UNREADABLE_VALUES", "n2");
+        finding(nodes.get("n1").get("old"), "UNREADABLE_VALUES", "n1");
+
+        assertThat(reasons("n1")).containsOnly("g UNREADABLE_VALUES");
+    }
+
+    @Test
     void unreadableEntitiesHoldTheMembersThatCanReadThem() {
         group("g", "n1", "n2", "n3");
         group("h", "n2", "n3", "n4");

@@ -87,8 +87,8 @@ public record EntityCheck(
                             + " release that wrote them on " + node
                             + ", or another that reads them. If its disk is at fault, repair it.");
         }
-        // Such values can stay for days, so they do not exempt a node from the other reasons.
-        if (values.contains(group) && own.values().isEmpty()) {
+        // Such values can stay for days, so they do not exempt a node from other reasons or other groups.
+        if (values.contains(group) && !own.values().contains(group)) {
             return new Blocker(
                     group,
                     Reason.UNREADABLE_VALUES,
