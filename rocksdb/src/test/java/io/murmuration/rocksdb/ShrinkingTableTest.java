@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.murmuration.actor.table.TableDirectory;
 import io.murmuration.actor.table.TableEngine;
 import io.murmuration.actor.table.TableFiles;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.table.Row;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,12 +73,34 @@ final class ShrinkingTableTest {
             table.holds(LENGTH + 49L * length);
             assertThat(bytes(filesOf(checkpoint))).isGreaterThan(50L * LENGTH);
 
-            table.reclaim(() -> false, size -> {});
+            table.reclaim(DiskLevel.AMPLE, () -> false, size -> {});
 
             await().atMost(LONG).until(() -> bytes(filesOf(checkpoint)) < 2 * LENGTH);
             TableFiles.Table copy = files.copyOf(checkpoint, false);
             assertThat(copy.get(row(0, 0).key())).isEqualTo(row(0, LENGTH).value());
             assertThat(copy.get(row(7, 0).key())).isEqualTo(row(7, length).value());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LOW, false", "FULL, true"})
+    void aShortageFreesASmallShareOfDeadRows(DiskLevel level, boolean restarts) {
+        try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table table = files.create();
+            table.write(rows(0, 400, LENGTH));
+            table.holds(400L * LENGTH);
+            table.checkpoint();
+            table.write(rows(0, 20, 10));
+            String checkpoint = table.checkpoint();
+            table = restarts ? files.copyOf(checkpoint, true) : table;
+            table.holds(380L * LENGTH);
+            CompletableFuture<Long> kept = new CompletableFuture<>();
+            table.reclaim(DiskLevel.AMPLE, () -> false, kept::complete);
+            assertThat(kept.join()).isGreaterThan(400L * LENGTH);
+
+            table.reclaim(level, () -> false, size -> {});
+
+            await().atMost(Duration.ofSeconds(10)).until(() -> bytes(filesOf(checkpoint)) < 390L * LENGTH);
         }
     }
 
@@ -92,7 +115,7 @@ final class ShrinkingTableTest {
             table.holds(0);
             CompletableFuture<Long> compacted = new CompletableFuture<>();
 
-            table.reclaim(() -> false, compacted::complete);
+            table.reclaim(DiskLevel.AMPLE, () -> false, compacted::complete);
 
             assertThat(compacted).succeedsWithin(LONG).isEqualTo(0L);
             assertThat(files.copyOf(checkpoint, false).get(row(7, 0).key())).hasSize(LENGTH);

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
@@ -27,6 +28,11 @@ public final class DiskSpace {
     private static final long SNAPSHOT_NANOS_PER_BYTE = 100;
     private static final long SNAPSHOT_NANOS_PER_REPLICA = 20_000_000;
 
+    /** The previous snapshot is deleted a moment after a save has ended. A node measures ten times a second. */
+    private static final int DELETION_MEASUREMENTS = 5;
+
+    private static final int DOWNLOAD_PAUSE_MEASUREMENTS = 36_000;
+
     /** The parts of a data directory, each of which may have a volume of its own. */
     public enum Use {
         JOURNAL,
@@ -41,6 +47,14 @@ public final class DiskSpace {
         }
     }
 
+    /** A download that did not fit, and the free space or the measurement at which it is tried again. */
+    private record Postponed(long downloadedBytes, long freeBytes, long measurement) {}
+
+    /** By group. It is kept here because the replica restarts. */
+    private final Map<String, Postponed> postponed = new TreeMap<>();
+
+    private long measurements;
+    private Volume snapshots = new Volume(0, 0);
     private final long fixedReserveBytes;
     private final Set<Claim> claims = new LinkedHashSet<>();
     private volatile StatusPart.Disk status = StatusPart.Disk.AMPLE;
@@ -59,6 +73,11 @@ public final class DiskSpace {
         private final Use use;
         private final Runnable levelChanged;
         private volatile long bytes;
+        private long savingBytes;
+        private long savingUntil;
+
+        /** The space that the snapshot being saved has taken so far. */
+        private long takenBytes;
 
         private Claim(Use use, Runnable levelChanged) {
             this.use = use;
@@ -67,6 +86,21 @@ public final class DiskSpace {
 
         void set(long needed) {
             bytes = needed;
+        }
+
+        void beginSave(long size) {
+            synchronized (DiskSpace.this) {
+                savingBytes = size;
+                savingUntil = Long.MAX_VALUE;
+                takenBytes = 0;
+            }
+        }
+
+        void endSave() {
+            synchronized (DiskSpace.this) {
+                bytes = savingBytes;
+                savingUntil = measurements + DELETION_MEASUREMENTS;
+            }
         }
 
         DiskSpace space() {
@@ -88,6 +122,12 @@ public final class DiskSpace {
 
     /** Takes a new measurement of all volumes. */
     public synchronized void measured(Map<Use, Volume> volumes) {
+        measurements++;
+        tables = volumes.getOrDefault(Use.TABLES, tables);
+        postponed
+                .values()
+                .removeIf(until -> tables.freeBytes() >= until.freeBytes() || measurements >= until.measurement());
+        long taken = takenBySaves(volumes.getOrDefault(Use.SNAPSHOTS, snapshots));
         StatusPart.Disk worst = StatusPart.Disk.AMPLE;
         Map<Use, Long> needs = new EnumMap<>(Use.class);
         volumes.keySet().forEach(use -> needs.put(use, neededFor(use)));
@@ -106,16 +146,14 @@ public final class DiskSpace {
             switch (each.getKey()) {
                 case JOURNAL -> logBytesMax = Math.max(volume.marginBytes(), (volume.freeBytes() - needed) / 2);
                 case SNAPSHOTS -> exemptBytes = volume.marginBytes() / 4 / replicas;
-                case TABLES -> {
-                    tables = volume;
+                case TABLES ->
                     refill = fixedReserveBytes == 0 ? claimed(Use.TABLES).max().orElse(0) : 0;
-                }
             }
-            StatusPart.Disk own = judge(volume, needed, refill);
+            StatusPart.Disk own =
+                    judge(volume, needed, refill, volume.totalBytes() == snapshots.totalBytes() ? taken : 0);
             worst = worst.level().reaches(own.level()) ? worst : own;
         }
-        snapshotNanos =
-                SNAPSHOT_NANOS_PER_BYTE * needs.getOrDefault(Use.SNAPSHOTS, 0L) + SNAPSHOT_NANOS_PER_REPLICA * replicas;
+        snapshotNanos = SNAPSHOT_NANOS_PER_BYTE * claimed(Use.SNAPSHOTS).sum() + SNAPSHOT_NANOS_PER_REPLICA * replicas;
         boolean changed = worst.level() != status.level();
         status = worst;
         if (changed) {
@@ -123,30 +161,54 @@ public final class DiskSpace {
         }
     }
 
+    /** Attributes the change of the free space to the snapshots that are being saved, up to their sizes. */
+    private long takenBySaves(Volume volume) {
+        long lost = snapshots.freeBytes() - volume.freeBytes();
+        snapshots = volume;
+        long sum = 0;
+        for (Claim claim : claims) {
+            if (measurements <= claim.savingUntil) {
+                long taken = Math.max(0, Math.min(claim.savingBytes, claim.takenBytes + lost));
+                lost -= taken - claim.takenBytes;
+                claim.takenBytes = taken;
+                sum += taken;
+            }
+        }
+        return sum;
+    }
+
     private LongStream claimed(Use use) {
         return claims.stream().filter(claim -> claim.use == use).mapToLong(claim -> claim.bytes);
     }
 
     private long neededFor(Use use) {
-        return use == Use.TABLES
-                ? Math.min(
+        return switch (use) {
+            // A log claims what its entries will add to the snapshots.
+            case JOURNAL -> 0;
+            case SNAPSHOTS -> claimed(use).sum() + claimed(Use.JOURNAL).sum();
+            case TABLES ->
+                Math.min(
                         NODE_REWRITE_BYTES_MAX,
                         claimed(use)
                                 .map(bytes -> Math.min(bytes, TABLE_REWRITE_BYTES_MAX))
-                                .sum())
-                : claimed(use).sum();
+                                .sum());
+        };
     }
 
-    private StatusPart.Disk judge(Volume volume, long needed, long refillBytes) {
+    private StatusPart.Disk judge(Volume volume, long needed, long refillBytes, long takenBySaves) {
         long margin = fixedReserveBytes == 0 ? volume.marginBytes() : fixedReserveBytes / 2;
         long reserve = needed + 2 * margin;
-        long free = volume.freeBytes();
+        // Snapshots use the reserve as intended, unless they take the last margin.
+        long free = volume.freeBytes() + (volume.freeBytes() < margin ? 0 : takenBySaves);
         if (isBelow(DiskLevel.FULL, free, reserve, margin)) {
             return describe(
                     isBelow(DiskLevel.EXHAUSTED, free, reserve - margin, margin) ? DiskLevel.EXHAUSTED : DiskLevel.FULL,
                     free,
                     reserve,
-                    "Unless a quorum of other members has room, commands that add data are refused.");
+                    "Unless a quorum of other members has room, commands that add data are refused, except those of"
+                            + " a mutable plain state, which can still fill the volume.");
+        } else if (!postponed.isEmpty() && volume.equals(tables)) {
+            return describe(DiskLevel.LOW, free, reserve, "The refill of " + postponed.keySet() + " waits for space.");
         } else if (isBelow(DiskLevel.LOW, free, reserve + reserve / 2, margin)) {
             return describe(DiskLevel.LOW, free, reserve, "It will soon have no room for more data.");
         } else if (isBelow(DiskLevel.LOW, free, refillBytes + margin, margin)) {
@@ -192,6 +254,22 @@ public final class DiskSpace {
 
     long snapshotNanos() {
         return snapshotNanos;
+    }
+
+    long freeForTables() {
+        return tables.freeBytes();
+    }
+
+    /** Records that a download did not fit into the space that was free when it began. */
+    synchronized void postponeDownload(String group, long downloadedBytes, long freeBefore) {
+        long wanted = Math.min(freeBefore, tables.freeBytes() + downloadedBytes + tables.marginBytes())
+                + tables.marginBytes() / 2;
+        postponed.put(group, new Postponed(downloadedBytes, wanted, measurements + DOWNLOAD_PAUSE_MEASUREMENTS));
+    }
+
+    /** Each futile download would exhaust this node and slow the leader's commands. */
+    synchronized boolean mayDownload(String group, long bytes) {
+        return postponed.computeIfPresent(group, (name, last) -> bytes < last.downloadedBytes() ? null : last) == null;
     }
 
     /** Whether the download of a table is about to take the journal's last space. */

@@ -127,7 +127,7 @@ public final class MachineDriver implements Port {
 
     /** Reserves disk space for compacting the table. Called before the first message. */
     public void useDisk(DiskSpace space) {
-        files = space.claim(DiskSpace.Use.TABLES, () -> {});
+        files = space.claim(DiskSpace.Use.TABLES, wake);
     }
 
     /** Called once, before any message. */
@@ -197,7 +197,7 @@ public final class MachineDriver implements Port {
         }
         timer.ensure(values.wakeAt());
         timer.ensure(scan.wakeAt());
-        if (shrinkage.isDue(core.appliedState().table(), host.nanos())) {
+        if (shrinkage.isDue(core.appliedState().table(), diskStatus().level(), host.nanos())) {
             perform(core.snapshotNow());
         }
         timer.ensure(shrinkage.wakeAt());
@@ -243,7 +243,11 @@ public final class MachineDriver implements Port {
                 memory.view(),
                 feedView(),
                 new StatusPart.Folds(core.isSuspended(), exchange.sentence(), results == null ? "" : results.skipped()),
-                files == null ? StatusPart.Disk.AMPLE : files.space().status());
+                diskStatus());
+    }
+
+    private StatusPart.Disk diskStatus() {
+        return files == null ? StatusPart.Disk.AMPLE : files.space().status();
     }
 
     private @Nullable FeedView feedView() {

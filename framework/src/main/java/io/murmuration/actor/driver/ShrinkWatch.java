@@ -2,6 +2,7 @@ package io.murmuration.actor.driver;
 
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.time.Deadline;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ final class ShrinkWatch {
     private long dueAt = Deadline.NEVER;
 
     /** Called after each message. Returns whether to take a snapshot now. */
-    boolean isDue(@Nullable RowTable table, long now) {
+    boolean isDue(@Nullable RowTable table, DiskLevel level, long now) {
         Backing disk = table == null ? null : table.backing();
         if (table == null || disk == null) {
             return false;
@@ -30,7 +31,7 @@ final class ShrinkWatch {
             writtenBytes = disk.writtenRowBytes();
             peakBytes = Math.max(peakBytes, writtenBytes);
         }
-        if (!Backing.hasShrunk(peakBytes, table.rowBytes())) {
+        if (!Backing.hasShrunk(peakBytes, table.rowBytes(), level)) {
             dueAt = Deadline.NEVER;
         } else if (dueAt == Deadline.NEVER) {
             dueAt = Deadline.after(now, DELAY_NANOS);

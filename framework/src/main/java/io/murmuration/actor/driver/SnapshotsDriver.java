@@ -70,12 +70,13 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     private int abandoned;
     private boolean tablesOnDisk;
     private DiskSpace.@Nullable Claim nextSnapshot;
+    private long freeBeforeDownload;
 
     /** The step for which a snapshot was requested last. */
     private @Nullable PurgeStep requestedFor;
 
-    /** Null after the first message. */
-    private @Nullable TableSnapshots unswept;
+    private @Nullable TableSnapshots tableSnapshots;
+    private boolean swept;
 
     private @Nullable TableTransfers tables;
     private TableDamage damage = new TableDamage();
@@ -99,13 +100,13 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         tables = new TableTransfers(snapshots, core, this, host::nanos, background, memory.pool(MemoryUse.TRANSFERS));
         damage = snapshots.damage();
         damage.listen(() -> host.toSnapshots(new SnapshotsMessage.Wake()));
-        unswept = snapshots;
+        tableSnapshots = snapshots;
     }
 
     /** Reserves disk space for the next snapshot. Called before the first message, and after {@link #useTables}. */
     public void useDisk(DiskSpace space) {
         Held held = core.newest();
-        nextSnapshot = space.claim(DiskSpace.Use.SNAPSHOTS, () -> {});
+        nextSnapshot = space.claim(DiskSpace.Use.SNAPSHOTS, () -> host.toSnapshots(new SnapshotsMessage.Wake()));
         nextSnapshot.set(held == null || tablesOnDisk ? 0 : held.size());
     }
 
@@ -125,9 +126,12 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
 
     /** Handles one message. An exception means that the whole replica must stop. */
     public void receive(SnapshotsMessage message) {
-        if (unswept != null) {
-            sweep(unswept);
-            unswept = null;
+        if (tableSnapshots != null && !swept) {
+            sweep(tableSnapshots);
+            swept = true;
+        }
+        if (tableSnapshots != null && nextSnapshot != null) {
+            tableSnapshots.diskIs(nextSnapshot.space().status().level());
         }
         perform(decide(message, host.nanos()));
         if (damage.exists()) {
@@ -187,7 +191,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         } else if (message instanceof SnapshotsMessage.Take m) {
             return core.taken(m.image(), m.last());
         } else if (message instanceof SnapshotsMessage.Fetch m) {
-            return core.fetch(m.offer(), now);
+            return mayDownload(m.offer()) ? core.fetch(m.offer(), now) : List.of();
         } else if (message instanceof SnapshotsMessage.Covered m) {
             return core.covered(m.index());
         } else if (message instanceof SnapshotsMessage.Installed m) {
@@ -215,6 +219,10 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
             return core.wake(now);
         }
         throw new IllegalArgumentException("The snapshot actor cannot handle " + message + ".");
+    }
+
+    private boolean mayDownload(Held offer) {
+        return nextSnapshot == null || nextSnapshot.space().mayDownload(replica.group(), offer.size());
     }
 
     private List<Effect> takeFor(PurgeStep step, long now) {
@@ -248,6 +256,9 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
             return List.of();
         }
         host.accepted(wire);
+        if (rpc instanceof SnapshotRpc.SnapshotHeld held && !mayDownload(held.snapshot())) {
+            return List.of();
+        }
         if (rpc instanceof SnapshotRpc.SnapshotChunk chunk && !hasRoomFor(chunk, now)) {
             List<Effect> effects = core.heapFull(now);
             if (++abandoned > ABANDONED_MAX) {
@@ -310,7 +321,14 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         host.toGroup(new GroupMessage.Undecodable(incomingIndex(), why));
     }
 
+    private void endSave() {
+        if (nextSnapshot != null) {
+            nextSnapshot.endSave();
+        }
+    }
+
     public void saved(long index) {
+        endSave();
         saving = null;
         perform(core.saved(index));
         if (core.isRepaired()) {
@@ -319,6 +337,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     }
 
     public void saveFailed(long index, String why) {
+        endSave();
         if (saving != null) {
             tables().unsaved(saving);
             saving = null;
@@ -375,7 +394,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
                         effect.bytes().size());
         saving = tables == null ? null : effect.bytes();
         if (nextSnapshot != null) {
-            nextSnapshot.set(effect.bytes().size());
+            nextSnapshot.beginSave(effect.bytes().size());
         }
         storage.save(effect);
     }
@@ -396,6 +415,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     @Override
     public void importChunk(Effect.Import effect) {
         if (tablesOnDisk && nextSnapshot != null && nextSnapshot.space().isFilledBy(effect.end())) {
+            nextSnapshot.space().postponeDownload(replica.group(), effect.end(), freeBeforeDownload);
             // A failed write of the journal would stop every group of the node.
             throw TableFailed.disk("No space left on device for the rest of a download", null);
         }
@@ -415,6 +435,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     @Override
     public void send(Effect.Send effect) {
         if (effect.message() instanceof SnapshotRpc.SnapshotPull pull && pull.offset() == 0) {
+            freeBeforeDownload = nextSnapshot == null ? 0 : nextSnapshot.space().freeForTables();
             host.log()
                     .info(
                             "{} pulls a snapshot from={} index={}",

@@ -1,5 +1,6 @@
 package io.murmuration.actor.table;
 
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
@@ -165,8 +166,8 @@ final class OpenTable implements TableFiles.Table {
     }
 
     @Override
-    public void reclaim(BooleanSupplier pinned, LongConsumer resized) {
-        reclaimer.start(pinned, resized);
+    public void reclaim(DiskLevel disk, BooleanSupplier pinned, LongConsumer resized) {
+        reclaimer.start(disk, pinned, resized);
     }
 
     <T> T use(Function<TableEngine.Database, T> call) {

@@ -2,6 +2,7 @@ package io.murmuration.actor.table;
 
 import io.murmuration.actor.table.TableEngine.Sweep;
 import io.murmuration.core.apply.entities.Backing;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -28,9 +29,13 @@ final class SpaceReclaimer {
     private long peakBytes;
 
     private volatile long rowBytes;
+    private volatile DiskLevel disk = DiskLevel.AMPLE;
 
     /** Whether an earlier run may have left dead rows. Only the engine's thread changes it. */
     private boolean unmeasured;
+
+    /** The size of the live and dead rows that an earlier run has left, until a sweep begins. */
+    private long inheritedBytes;
 
     SpaceReclaimer(OpenTable table, TableEngine engine, boolean reopened) {
         this.table = table;
@@ -43,7 +48,8 @@ final class SpaceReclaimer {
         peakBytes = Math.max(peakBytes, bytes);
     }
 
-    void start(BooleanSupplier pinned, LongConsumer resized) {
+    void start(DiskLevel level, BooleanSupplier pinned, LongConsumer resized) {
+        disk = level;
         long number = starts.incrementAndGet();
         engine.schedule(() -> step(number, pinned, resized), 0);
     }
@@ -68,17 +74,18 @@ final class SpaceReclaimer {
     }
 
     private Sweep sweep(TableEngine.Database database) {
-        // Up to a fifth is the normal share of overwritten rows, for which a restart should not rewrite the table.
-        long inherited = unmeasured ? database.storedBytes() / 5 * 4 : 0;
+        inheritedBytes = unmeasured ? database.storedBytes() : inheritedBytes;
         unmeasured = false;
-        if (takeShrinkage(inherited)) {
+        // Up to a fifth is the normal share of overwritten rows, for which only a shortage should rewrite the table.
+        if (takeShrinkage(disk == DiskLevel.AMPLE ? inheritedBytes / 5 * 4 : inheritedBytes)) {
+            inheritedBytes = 0;
             database.beginSweep();
         }
         return database.sweep(rowBytes);
     }
 
-    private synchronized boolean takeShrinkage(long inheritedBytes) {
-        boolean shrunk = Backing.hasShrunk(Math.max(peakBytes, inheritedBytes), rowBytes);
+    private synchronized boolean takeShrinkage(long earlierBytes) {
+        boolean shrunk = Backing.hasShrunk(Math.max(peakBytes, earlierBytes), rowBytes, disk);
         peakBytes = shrunk ? rowBytes : peakBytes;
         return shrunk;
     }

@@ -1,5 +1,6 @@
 package io.murmuration.actor.table;
 
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.Set;
@@ -26,7 +27,7 @@ public interface TableFiles extends AutoCloseable {
          * @param pinned whether the files must stay, because they are corrupt or a transfer or backup keeps them
          * @param resized receives the new {@link #diskBytes}
          */
-        default void reclaim(BooleanSupplier pinned, LongConsumer resized) {}
+        default void reclaim(DiskLevel disk, BooleanSupplier pinned, LongConsumer resized) {}
     }
 
     /** A source whose name ends with {@link TableEnvelope#FILE_SUFFIX}. */

@@ -6,6 +6,7 @@ import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableEnvelope;
@@ -62,6 +63,7 @@ public final class TableSnapshots implements AutoCloseable {
     private final TableFiles files;
     private final Heap heap;
     private final Sources sources;
+    private volatile DiskLevel diskLevel = DiskLevel.AMPLE;
     private final TableDamage damage = new TableDamage();
     /** Null for a plain state, whose table holds only its feed. */
     private final @Nullable EntityState<?> entities;
@@ -335,10 +337,20 @@ public final class TableSnapshots implements AutoCloseable {
         return leftovers;
     }
 
+    /** Reports the node's disk space. The less there is, the fewer dead rows are worth a compaction. */
+    public void diskIs(DiskLevel level) {
+        boolean worse = !diskLevel.reaches(level);
+        diskLevel = level;
+        if (worse) {
+            reclaim();
+        }
+    }
+
     /** Begins to free the space of dead rows, without blocking. */
     public void reclaim() {
         synchronized (working) {
-            working.forEach(table -> table.reclaim(() -> damage.exists() || sources.isReadBelow(Long.MAX_VALUE)));
+            working.forEach(
+                    table -> table.reclaim(diskLevel, () -> damage.exists() || sources.isReadBelow(Long.MAX_VALUE)));
         }
     }
 

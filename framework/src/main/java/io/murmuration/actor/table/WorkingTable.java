@@ -3,6 +3,7 @@ package io.murmuration.actor.table;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
@@ -106,10 +107,10 @@ final class WorkingTable implements Backing {
     }
 
     /** See {@link TableFiles.Table#reclaim}. */
-    void reclaim(BooleanSupplier pinned) {
+    void reclaim(DiskLevel disk, BooleanSupplier pinned) {
         TableFiles.Table open = table;
         if (open != null) {
-            open.reclaim(pinned, bytes -> diskBytes = bytes);
+            open.reclaim(disk, pinned, bytes -> diskBytes = bytes);
         }
     }
 

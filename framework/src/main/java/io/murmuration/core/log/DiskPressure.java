@@ -1,7 +1,9 @@
 package io.murmuration.core.log;
 
 import io.murmuration.core.model.DiskLevel;
+import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.time.Deadline;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a log knows of its node's disk space. While the disk is full, it requests snapshots, because deleted data keeps
@@ -9,10 +11,16 @@ import io.murmuration.core.model.time.Deadline;
  */
 final class DiskPressure {
 
+    private static final int TENURE_TIMEOUTS_MAX = 1024;
+
     private final LogState state;
     private DiskLevel level = DiskLevel.AMPLE;
     private boolean exempt;
+    private int tenureTimeouts = 1;
     private long snapshotAt = Deadline.NEVER;
+    private long countedFrom;
+    private @Nullable EntryId countedTo;
+    private long countedBytes;
 
     DiskPressure(LogState state) {
         this.state = state;
@@ -27,11 +35,34 @@ final class DiskPressure {
         return exempt;
     }
 
+    /**
+     * How long to lead before giving way. It doubles with each term of one shortage, because a rollout, a priority or
+     * an equally full successor may return the leadership.
+     */
+    long tenureNanos() {
+        return tenureTimeouts * state.settings().timeoutNanos();
+    }
+
+    void gaveWay() {
+        tenureTimeouts = Math.min(TENURE_TIMEOUTS_MAX, 2 * tenureTimeouts);
+    }
+
+    /** The size of the entries after an index. Counting them walks the log, which most messages leave unchanged. */
+    long bytesAfter(long index, EntryId last) {
+        if (index != countedFrom || !last.equals(countedTo)) {
+            countedFrom = index;
+            countedTo = last;
+            countedBytes = state.tail().bytesAfter(index);
+        }
+        return countedBytes;
+    }
+
     /** Returns whether the level has changed. */
     boolean update(DiskLevel next, boolean small, long snapshotNanos, long now) {
         boolean changed = next != level;
         level = next;
         exempt = small;
+        tenureTimeouts = level.reaches(DiskLevel.FULL) ? tenureTimeouts : 1;
         if (!level.reaches(DiskLevel.FULL) || state.applied() <= state.prefix().index()) {
             snapshotAt = Deadline.NEVER;
         } else if (snapshotAt == Deadline.NEVER || Deadline.due(snapshotAt, now)) {

@@ -26,13 +26,12 @@ final class DiskQuorum {
     /** The other members whose disks are full. */
     private final Map<Peer, DiskLevel> full = new TreeMap<>();
 
-    private long transferAt;
+    private long retryAt = Deadline.NEVER;
 
     DiskQuorum(LogState state, Replication replication, long now) {
         this.state = state;
         this.replication = replication;
         this.electedAt = now;
-        this.transferAt = Deadline.after(now, state.settings().timeoutNanos());
     }
 
     void announced(Peer peer, DiskLevel level) {
@@ -61,12 +60,15 @@ final class DiskQuorum {
 
     /** Whether to start a leadership transfer now. A leader whose snapshots fail would soon refuse every command. */
     boolean givesWay(long now) {
-        if (state.disk().level() != DiskLevel.EXHAUSTED
-                || !Deadline.due(transferAt, now)
-                || !hasQuorumBelow(DiskLevel.EXHAUSTED, now)) {
+        boolean first = retryAt == Deadline.NEVER;
+        boolean due = first ? now - electedAt >= state.disk().tenureNanos() : Deadline.due(retryAt, now);
+        if (state.disk().level() != DiskLevel.EXHAUSTED || !due || !hasQuorumBelow(DiskLevel.EXHAUSTED, now)) {
             return false;
         }
-        transferAt = Deadline.after(now, TRANSFER_TIMEOUTS * state.settings().timeoutNanos());
+        if (first) {
+            state.disk().gaveWay();
+        }
+        retryAt = Deadline.after(now, TRANSFER_TIMEOUTS * state.settings().timeoutNanos());
         return true;
     }
 

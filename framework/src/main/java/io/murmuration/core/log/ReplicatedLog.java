@@ -375,7 +375,7 @@ public final class ReplicatedLog {
 
     /** {@return the size of the entries that no snapshot includes} */
     public long bytesAfterSnapshot() {
-        return state.tail().bytesAfter(Math.min(snapshot(), state.applied()));
+        return state.disk().bytesAfter(Math.min(snapshot(), state.applied()), last());
     }
 
     /** Handles the result of {@link Effect.Read}, which has no entries if the read has failed. */

@@ -61,6 +61,44 @@ class DiskSpaceTest {
     }
 
     @Test
+    void theVolumeOfTheSnapshotsNeedsRoomForWhatTheLogAddsToThem() {
+        claim(Use.JOURNAL, GIB);
+        space.measured(Map.of(Use.JOURNAL, new Volume(20 * GIB, 9 * GIB), Use.SNAPSHOTS, new Volume(10 * GIB, GIB)));
+        assertThat(space.status().level()).isEqualTo(DiskLevel.EXHAUSTED);
+    }
+
+    @Test
+    void savingASnapshotNeitherBeginsNorEndsAShortage() {
+        DiskSpace.Claim claim = claim(Use.SNAPSHOTS, 30 * MIB);
+        assertThat(levelAt(128 * MIB, 50 * MIB)).isEqualTo(DiskLevel.LOW);
+        claim.beginSave(30 * MIB);
+        assertThat(levelAt(128 * MIB, 50 * MIB)).isEqualTo(DiskLevel.LOW);
+        assertThat(levelAt(128 * MIB, 20 * MIB)).isEqualTo(DiskLevel.LOW);
+        claim.endSave();
+        assertThat(levelAt(128 * MIB, 20 * MIB)).isEqualTo(DiskLevel.LOW);
+        assertThat(levelAt(128 * MIB, 15 * MIB)).as("other files").isEqualTo(DiskLevel.FULL);
+        for (int measurement = 0; measurement < 5; measurement++) {
+            levelAt(128 * MIB, 20 * MIB);
+        }
+        assertThat(space.status().level()).as("the old snapshot stays").isEqualTo(DiskLevel.EXHAUSTED);
+    }
+
+    @Test
+    void aDownloadThatDidNotFitWaitsForASmallerSnapshotOrAnHour() {
+        levelAt(100 * GIB, 100 * MIB);
+        space.postponeDownload("a", 5 * GIB, 5 * GIB);
+        space.postponeDownload("b", 5 * GIB, 5 * GIB);
+        assertThat(levelAt(100 * GIB, 5 * GIB)).isEqualTo(DiskLevel.LOW);
+        assertThat(space.mayDownload("a", 4 * GIB)).isTrue();
+        assertThat(space.mayDownload("b", 6 * GIB)).isFalse();
+        for (int measurement = 0; measurement < 36_000; measurement++) {
+            space.measured(Map.of());
+        }
+        assertThat(levelAt(100 * GIB, 5 * GIB)).isEqualTo(DiskLevel.AMPLE);
+        assertThat(space.mayDownload("b", 6 * GIB)).isTrue();
+    }
+
+    @Test
     void aFixedReserveReplacesTheDerivedOne() {
         space = new DiskSpace(10 * GIB);
         assertThat(levelAt(100 * GIB, 9 * GIB)).isEqualTo(DiskLevel.FULL);

@@ -37,6 +37,12 @@ final class DiskSpaceMutants {
                 Mutant.of("disk reserve keeps a full leader", SOURCE, "the group stops with its leader")
                         .patch("core/log/Leader.java", "disks.givesWay(now)", "false")
                         .caughtByUnitTest(VOLUME + "aFullLeaderGivesWayBeforeItFailsAndLaterCatchesUp"),
+                Mutant.of("disk reserve has no back-off", SOURCE, "the leadership never settles")
+                        .patch("core/log/DiskQuorum.java", "state.disk().gaveWay();", "")
+                        .caughtByUnitTest(VOLUME + "leadersThatAreExhaustedInTurnGiveWayEverMoreRarely"),
+                Mutant.of("disk reserve repeats a futile refill", SOURCE, "the node is exhausted again and again")
+                        .patch("actor/driver/SnapshotsDriver.java", "mayDownload(m.offer())", "true")
+                        .caughtByUnitTest(VOLUME + "aRefillThatDoesNotFitLeavesRoomForTheJournal"),
                 Mutant.of("disk reserve is taken by a refill", SOURCE, "all groups of the node stop")
                         .patch("actor/driver/SnapshotsDriver.java", "isFilledBy(effect.end())", "isFilledBy(0)")
                         .caughtByUnitTest(VOLUME + "aRefillThatDoesNotFitLeavesRoomForTheJournal"));

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.entities;
 
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.function.BooleanSupplier;
@@ -12,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Backing {
     /** Whether rows have lost enough of their size to justify a snapshot and a compaction. */
-    static boolean hasShrunk(long bytesBefore, long bytes) {
-        return bytesBefore - bytes >= Math.max(256 << 10, bytesBefore / 16);
+    static boolean hasShrunk(long bytesBefore, long bytes, DiskLevel disk) {
+        int parts = disk.reaches(DiskLevel.FULL) ? 4096 : disk == DiskLevel.LOW ? 128 : 16;
+        return bytesBefore - bytes >= Math.max(256 << 10, bytesBefore / parts);
     }
 
     /** Returns a row's value, or {@code Row.DELETED}. */

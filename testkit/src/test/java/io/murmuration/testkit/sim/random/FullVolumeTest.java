@@ -10,6 +10,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.testkit.sim.model.SimCall;
 import io.murmuration.testkit.sim.model.SimCodec;
 import io.murmuration.testkit.sim.model.SimGroup;
+import io.murmuration.testkit.sim.node.ActorKind;
 import io.murmuration.testkit.sim.node.SimNode;
 import io.murmuration.testkit.sim.node.SimVolume;
 import io.murmuration.testkit.sim.node.Trace;
@@ -232,6 +233,21 @@ final class FullVolumeTest {
     }
 
     @Test
+    void leadersThatAreExhaustedInTurnGiveWayEverMoreRarely() {
+        start(1);
+        int transfers = 0;
+        for (int round = 0; round < 30; round++) {
+            SimNode before = leader();
+            group.nodes().forEach(node -> volume(node).leave(VOLUME_BYTES / (node == before ? 20 : 9)));
+            pass(T);
+            ask(new Put("absent", 0));
+            pass(T);
+            transfers += leader() == before ? 0 : 1;
+        }
+        assertThat(transfers).isBetween(3, 15);
+    }
+
+    @Test
     void aRefillThatDoesNotFitLeavesRoomForTheJournal() {
         start(1);
         SimNode behind = followers().get(0);
@@ -246,6 +262,12 @@ final class FullVolumeTest {
         pass(15 * T);
         assertThat(leastFree).isPositive();
         assertThat(behind.host().process()).isEqualTo(process + 1);
+        pass(20 * T);
+        long instance = behind.instanceOf(ActorKind.SNAPSHOTS);
+        pass(60 * T);
+        assertThat(behind.instanceOf(ActorKind.SNAPSHOTS))
+                .as("no further attempt fails")
+                .isEqualTo(instance);
 
         volume(behind).leave(16L * VOLUME_BYTES);
         awaitCatchUp(behind);
