@@ -124,9 +124,10 @@ public final class AppliedState<S> {
             PreparedEntry next, Payload.Evaluated logged, @Nullable Change known, @Nullable ReplyBatcher answers) {
         Change change = known != null ? known : ResultReader.read(logged.result(), next, this);
         evaluator.showLoggedToObservers(change);
+        RowTable before = Objects.requireNonNull(table());
         applier.apply(next, change, answers);
         if (known == null) {
-            SchemaEntries.checkResult(change, this);
+            SchemaEntries.checkResult(change, before, this);
         }
         received.accept(change);
     }

@@ -106,7 +106,7 @@ public final class SchemaEntries {
     }
 
     /** Compares the values of a result that has just been applied with this release's tables and indices. */
-    static void checkResult(Change change, AppliedState<?> state) {
+    static void checkResult(Change change, RowTable before, AppliedState<?> state) {
         ReplicaSchema schema = Objects.requireNonNull(state.schema());
         for (int at = 0; at < change.edits().size(); at++) {
             RowTable.Edit edit = change.edits().get(at);
@@ -114,10 +114,10 @@ public final class SchemaEntries {
                 if (!state.defersSchemaCheck() && schema.isFirstOfOtherRelease(edit.key())) {
                     requireReadable(state, change.meta().index());
                 }
-                if (schema.findsMismatch(edit.key())) {
-                    state.refreshRules();
-                }
             }
+        }
+        if (schema.findsMismatch(before, change.edits())) {
+            state.refreshRules();
         }
     }
 

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,16 +70,6 @@ public final class IndexCheck {
             if (subject.covers(key)) {
                 Objects.requireNonNullElse(subject.entries(key, value), List.of(key))
                         .forEach(entry -> balances.merge(subject.index().id, hash(entry), Long::sum));
-            }
-        }
-    }
-
-    /** Passes on the indices that lack this release's entry for one stored row or entity. */
-    public void checkRow(Cells cells, byte[] key, Consumer<String> mismatched) {
-        for (int at = 0; at < subjects.size(); at++) {
-            Subject subject = subjects.get(at);
-            if (subject.covers(key) && !IndexSample.hasEntry(cells, subject, key)) {
-                mismatched.accept(subject.index().id);
             }
         }
     }

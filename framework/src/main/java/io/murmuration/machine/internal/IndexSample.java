@@ -35,9 +35,9 @@ public final class IndexSample {
                 .toList();
     }
 
-    /** Whether a row or entity has the entry that this release calls for. */
-    static boolean hasEntry(Cells cells, IndexCheck.Subject subject, byte[] key) {
-        return new IndexSample(cells, subject).hasEntry(cells.cell(key));
+    /** Whether an entry has a row or entity that calls for it in this release, or that cannot be read. */
+    static boolean hasRow(Cells cells, IndexCheck.Subject subject, Cell entry) {
+        return new IndexSample(cells, subject).hasRow(entry);
     }
 
     private boolean differs() {

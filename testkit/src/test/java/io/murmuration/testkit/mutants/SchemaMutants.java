@@ -30,6 +30,10 @@ final class SchemaMutants {
                 Mutant.of("changed index function not noticed", SOURCE, "a query misses rows")
                         .patch("actor/driver/EntityScanDriver.java", "!indices.isEmpty()", "false")
                         .caughtByUnitTest(SCENARIOS + "aChangedFunctionIsFoundWithoutAReadOrAWrite"),
+                Mutant.of("former index entry not noticed", SOURCE, "a follower trusts an entry without a row")
+                        .patch("machine/internal/IndexEditCheck.java", "checkEntry(after, former, mismatched);", "")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.node.StoredSchemaTest"
+                                + "#aFollowerNoticesThatAResultLeavesAnEntryOfItsOwnBuild"),
                 Mutant.of("missed build leaves no mark", SOURCE, "an unchanged index waits for an operator")
                         .patch("machine/internal/SchemaChange.java", "writer.mark(target, Stale.OUTDATED);", "")
                         .caughtByUnitTest(SCENARIOS + "aSnapshotRemembersThatAnIndexHasMissedItsBuild"),

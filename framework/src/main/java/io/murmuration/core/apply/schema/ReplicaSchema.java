@@ -10,7 +10,7 @@ import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.FoldRules;
-import io.murmuration.machine.internal.IndexCheck;
+import io.murmuration.machine.internal.IndexEditCheck;
 import io.murmuration.machine.internal.IndexStates;
 import io.murmuration.machine.internal.IndexStates.Stale;
 import io.murmuration.machine.internal.Kinds;
@@ -62,7 +62,7 @@ public final class ReplicaSchema {
     private @Nullable IndexStates indices;
     private @Nullable List<String> undeclaredData;
 
-    private @Nullable IndexCheck rowCheck;
+    private @Nullable IndexEditCheck editCheck;
     private @Nullable FeedRows describedFeed;
 
     /** The relations that results have written under the present description. */
@@ -145,17 +145,23 @@ public final class ReplicaSchema {
     }
 
     /**
-     * Compares the logged index entries of a value with this release's. Returns whether another index is mismatched.
+     * Compares the logged index entries of a result with this release's. Returns whether another index is mismatched.
      */
-    public boolean findsMismatch(byte[] key) {
+    public boolean findsMismatch(RowTable before, List<RowTable.Edit> edits) {
         if (indices().maintained().isEmpty()) {
             return false;
         }
-        if (rowCheck == null) {
-            rowCheck = new IndexCheck(kinds, store.table());
+        if (editCheck == null) {
+            editCheck = new IndexEditCheck(kinds, store.table());
         }
         int known = mismatched.size();
-        rowCheck.checkRow(store.table(), key, mismatched::add);
+        List<byte[]> keys = new ArrayList<>(edits.size());
+        for (RowTable.Edit edit : edits) {
+            if (edit.value() != null) {
+                keys.add(edit.key());
+            }
+        }
+        editCheck.check(before, store.table(), keys, mismatched::add);
         indices = mismatched.size() > known ? null : indices;
         return indices == null;
     }
@@ -263,7 +269,7 @@ public final class ReplicaSchema {
     public IndexStates indices() {
         if (indices == null || !isStored()) {
             indices = IndexStates.read(store.table());
-            rowCheck = null;
+            editCheck = null;
         }
         return indices;
     }

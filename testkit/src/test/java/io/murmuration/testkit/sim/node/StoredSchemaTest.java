@@ -493,6 +493,56 @@ class StoredSchemaTest {
         assertThatThrownBy(() -> changed.rows(LOWER.is("user1"))).hasMessageContaining("does not match");
     }
 
+    /** An empty address deletes the row. */
+    private static EntityBuilder<Team> leavable() {
+        return Entities.startingFrom(new Team(0), Join.class, Join::team)
+                .table(MEMBERS)
+                .onRows(Join.class, (team, rows, join, meta) -> {
+                    rows.put(MEMBERS, join.id, new Member("overwritten in the same fold"));
+                    if (join.mail.isEmpty()) {
+                        rows.delete(MEMBERS, join.id);
+                    } else {
+                        rows.put(MEMBERS, join.id, new Member(join.mail));
+                    }
+                    return Applied.of(team);
+                });
+    }
+
+    private boolean followerDistrusts(Index<Member, String> index) {
+        return leader.follower(leavable().index(index).build())
+                .appliedState()
+                .schema()
+                .mismatched()
+                .contains("members.mail");
+    }
+
+    /** Each member builds the index over the address User0 with its own function, and then the leader changes it. */
+    private void assertNoticed(String mail, Index<Member, String> ofFollower) {
+        start(leavable(), FeatureLevel.LATEST, 1);
+        deploy(leavable().index(MAIL));
+        assertThat(count(MAIL.all())).isOne();
+        assertThat(followerDistrusts(ofFollower)).isFalse();
+
+        join(0, mail);
+
+        assertThat(followerDistrusts(MAIL)).isFalse();
+        assertThat(followerDistrusts(ofFollower))
+                .as("after a change to '%s'", mail)
+                .isTrue();
+    }
+
+    @Test
+    void aFollowerNoticesThatAResultLeavesAnEntryOfItsOwnBuild() {
+        assertNoticed("", LOWER);
+        assertNoticed("ann", LOWER);
+    }
+
+    @Test
+    void aFollowerNoticesThatAResultAddsASurplusEntry() {
+        assertNoticed("USER0", LOWER);
+        assertNoticed("ann", byMail(mail -> mail.equals("ann") ? null : mail));
+    }
+
     @Test
     void aReleaseThatWouldMisreadALoggedResultIsRefused() {
         start(teams(MEMBERS), FeatureLevel.LATEST, 1);
