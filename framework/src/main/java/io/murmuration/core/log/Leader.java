@@ -62,6 +62,9 @@ final class Leader {
     /** How many reads may wait for the first commit of the term. */
     static final int READS_MAX = 1_024;
 
+    /** How many commands at least follow each batch of a long wave of timers or results of effects. */
+    private static final int CALLERS_TURN_MIN = 16;
+
     private final LogState state;
     private final Proposals proposals;
     private final Replication replication;
@@ -476,8 +479,12 @@ final class Leader {
 
     private List<Entry> takeBatch(long bytesMax, int countMax, long now) {
         long waited = proposals.waitedNanos(now);
+        boolean own = proposals.beginsWithOwn();
         List<Entry> batch = proposals.take(state.tail().lastIndex(), term, bytesMax, countMax);
         lastSize = proposals.isEmpty() ? batch.size() : 0;
+        if (own && proposals.beginsWithOwn() && waited >= state.settings().timeoutNanos() / 5) {
+            proposals.promoteCallers(Math.max(CALLERS_TURN_MIN, batch.size()));
+        }
         deadlines.taken(batch.size(), waited, now);
         return batch;
     }

@@ -208,6 +208,30 @@ final class Proposals {
         count(copy, 1);
     }
 
+    /** Whether the first entry is one of the Machine's. */
+    boolean beginsWithOwn() {
+        return !queue.isEmpty() && queue.element().node.isEmpty();
+    }
+
+    /** Moves the Gateways' next messages, with at least so many entries, to the front. No dry run may be in flight. */
+    void promoteCallers(int count) {
+        ArrayDeque<QueuedMessage> own = new ArrayDeque<>();
+        ArrayDeque<QueuedMessage> callers = new ArrayDeque<>();
+        for (int left = count; left > 0 && !queue.isEmpty(); ) {
+            QueuedMessage next = queue.remove();
+            (next.node.isEmpty() ? own : callers).push(next);
+            left -= next.node.isEmpty() ? 0 : next.payloads.size();
+        }
+        for (QueuedMessage overtaken : own) {
+            // The log would take a long step back in time for a change of the clock, and count that time twice.
+            if (!callers.isEmpty() && callers.element().queuedAt - overtaken.queuedAt > 0) {
+                overtaken.millis = callers.element().millis;
+            }
+            queue.push(overtaken);
+        }
+        callers.forEach(queue::push);
+    }
+
     /** How long the first entry has been in the queue, or 0. */
     long waitedNanos(long now) {
         return queue.isEmpty() ? 0 : now - queue.element().queuedAt;
@@ -241,7 +265,9 @@ final class Proposals {
         }
     }
 
-    /** Tests the queued entries after the first {@code reserved} in order, and definitely refuses the late ones. */
+    /**
+     * Tests the Gateways' entries after the first {@code reserved} of the queue, and definitely refuses the late ones.
+     */
     void shed(LogState state, int reserved, Predicate<DeadlineCheck.@Nullable Due> isLate) {
         int skipped = 0;
         int before = queued;
@@ -249,6 +275,9 @@ final class Proposals {
         for (QueuedMessage copy : queue) {
             int skips = Math.min(reserved - skipped, copy.payloads.size() - copy.taken);
             skipped += skips;
+            if (copy.node.isEmpty()) {
+                continue;
+            }
             copy.removeLate(copy.taken + skips, isLate, at -> {
                 late.computeIfAbsent(copy.batchAt(at), batch -> new ArrayList<>())
                         .add(copy.sequences.get(at));

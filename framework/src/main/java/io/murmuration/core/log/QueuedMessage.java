@@ -17,10 +17,10 @@ final class QueuedMessage {
     final String node;
     final UUID gatewayId;
     final long batch;
-    final long millis;
     final long queuedAt;
     final List<Long> sequences;
     final List<Payload> payloads;
+    long millis;
     int taken;
     /** Whether a dry run has included it, so that it must stay in the queue. */
     boolean peeked;

@@ -12,6 +12,9 @@ final class OverloadMutants {
 
     static List<Mutant> all() {
         return List.of(
+                Mutant.of("callers wait for a whole wave of timers", SOURCE, "no command is answered meanwhile")
+                        .patch("core/log/Leader.java", "own && proposals.beginsWithOwn()", "false")
+                        .caughtByUnitTest(PEAKS + "aWaveOfTimersTakesTurnsWithTheCallers"),
                 Mutant.of("admission ignores time", SOURCE, "every command is applied after its timeout")
                         .patch("core/log/DeadlineCheck.java", "if (due != null) {", "if (false) {")
                         .caughtByUnitTest(PEAKS + "aPeakOfEntityCommandsIsServed"),

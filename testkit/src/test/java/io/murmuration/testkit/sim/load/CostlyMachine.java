@@ -44,6 +44,9 @@ final class CostlyMachine {
 
     record Sent(int id) implements Change {}
 
+    /** Schedules so many costly timers for the same moment. */
+    record Wave(int id, int timers) implements Change {}
+
     record Show(String key) implements Query<Chain> {}
 
     /** By round: when it was first folded. */
@@ -68,6 +71,7 @@ final class CostlyMachine {
                     .on(
                             Tick.class,
                             (chain, tick, meta) -> tick(chain, tick, meta).emit("sent", new Sent(tick.round())))
+                    .on(Wave.class, this::wave)
                     .on(Sent.class, this::receive)
                     .answering(Show.class, Show::key, this::show)
                     .emitting(Sent.class)
@@ -76,6 +80,7 @@ final class CostlyMachine {
         StateMachine.Builder<Chain> builder = StateMachine.startingFrom(new Chain(-1))
                 .on(Work.class, this::work)
                 .on(Tick.class, this::tick)
+                .on(Wave.class, this::wave)
                 .on(Sent.class, this::receive)
                 .answering(Show.class, this::show);
         return (kind == Kind.PLAIN ? builder : builder.rejectingOnException()).covering(Change.class);
@@ -97,6 +102,15 @@ final class CostlyMachine {
     private Applied<Chain, Void> receive(Chain chain, Sent command, Meta meta) {
         sent.putIfAbsent(command.id(), cluster.now());
         return Applied.of(chain);
+    }
+
+    private Applied<Chain, Void> wave(Chain chain, Wave wave, Meta meta) {
+        cluster.spend(cluster.foldNanos);
+        Applied<Chain, Void> result = Applied.of(chain);
+        for (int timer = 0; timer < wave.timers(); timer++) {
+            result = result.schedule("wave" + timer, TIMER, new Wave(wave.id(), 0));
+        }
+        return result;
     }
 
     private Chain show(Chain chain, Show show) {

@@ -257,6 +257,19 @@ final class OverloadTest {
         callers.finish();
     }
 
+    @Test
+    void aWaveOfTimersTakesTurnsWithTheCallers() {
+        OpenCallers callers = callers(Kind.ENTITIES, Bottleneck.FOLDS, Via.FOLLOWER);
+        BusyCluster cluster = callers.cluster;
+        cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Wave(0, 800), TIMEOUT));
+
+        callers.offer(CAPACITY / 4, 1_200 * COST);
+
+        assertThat(cluster.leader().machine().managed().timers()).isEmpty();
+        callers.finish();
+        assertThat(endings(callers.attempts)).containsOnlyKeys(Ending.ANSWERED);
+    }
+
     private static long longestGapMillis(Map<Integer, Long> rounds, long now) {
         return rounds.keySet().stream()
                         .mapToLong(round -> rounds.getOrDefault(round + 1, now) - rounds.get(round))
