@@ -12,7 +12,6 @@ import org.rocksdb.RocksDBException;
  */
 final class LevelSizing {
     static final long BYTES_MIN = 8 << 20;
-    private static final long BYTES_MAX = 256 << 20;
 
     /** More would save little compaction, and every read consults each snapshot's file until it is merged. */
     private static final int SNAPSHOTS_PER_MERGE = 5;
@@ -25,8 +24,8 @@ final class LevelSizing {
     }
 
     /** Called at each snapshot. A change makes RocksDB write a file, so small ones are skipped. */
-    void adjust(RocksDB database) throws RocksDBException {
-        long wanted = Math.max(BYTES_MIN, Math.min(BYTES_MAX, SNAPSHOTS_PER_MERGE * writtenBytes));
+    void adjust(RocksDB database, long bytesMax) throws RocksDBException {
+        long wanted = Math.max(BYTES_MIN, Math.min(bytesMax, SNAPSHOTS_PER_MERGE * writtenBytes));
         writtenBytes = 0;
         if (wanted >= 2 * levelBytes || wanted <= levelBytes / 2) {
             database.setOptions(MutableColumnFamilyOptions.builder()

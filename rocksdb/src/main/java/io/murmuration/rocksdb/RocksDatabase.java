@@ -26,7 +26,18 @@ final class RocksDatabase implements TableEngine.Database {
     /** The end of an empty range that no row follows. Keys above it are still found. */
     private static final byte[] FAR_END = {-1, -1};
 
+    /** A follower's log takes up to two margins, and so do the changes that it holds. */
+    private static final int MARGINS_PER_SNAPSHOT = 4;
+
+    /** Which compactions a database was opened with. */
+    enum Compactions {
+        NONE,
+        MANUAL,
+        AUTOMATIC
+    }
+
     private final RocksDB db;
+    private final TableVolume volume;
     private final OpenFiles files;
     private final ManualCompaction compaction;
     private final Sweeper sweeper;
@@ -41,14 +52,21 @@ final class RocksDatabase implements TableEngine.Database {
     private final ReadOptions scanning = new ReadOptions().setFillCache(false);
 
     /** {@code intact} receives true after a checkpoint, and false when corruption has prevented a write. */
-    RocksDatabase(RocksDB db, OpenFiles files, long slowStepNanos, boolean compacts, Consumer<Boolean> intact) {
-        this.compacts = compacts;
+    RocksDatabase(
+            RocksDB db,
+            OpenFiles files,
+            long slowStepNanos,
+            TableVolume volume,
+            Compactions compactions,
+            Consumer<Boolean> intact) {
+        this.volume = volume;
+        this.compacts = compactions != Compactions.NONE;
         this.intact = intact;
         this.files = files;
         this.slowStepNanos = slowStepNanos;
         this.db = db;
         this.compaction = new ManualCompaction(db);
-        this.sweeper = new Sweeper(db, compaction);
+        this.sweeper = new Sweeper(db, compaction, volume, compactions == Compactions.AUTOMATIC);
     }
 
     static TableFailed failure(RocksDBException cause) {
@@ -138,7 +156,7 @@ final class RocksDatabase implements TableEngine.Database {
     public void checkpoint(Path directory) {
         try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true);
                 Checkpoint checkpoint = Checkpoint.create(db)) {
-            levels.adjust(db);
+            levels.adjust(db, volume.marginBytes());
             db.flush(waiting);
             checkpoint.createCheckpoint(directory.toString());
             intact.accept(true);
@@ -176,6 +194,29 @@ final class RocksDatabase implements TableEngine.Database {
             Map<String, String> sums = db.getMapProperty("rocksdb.aggregated-table-properties");
             return Long.parseLong(sums.getOrDefault("raw_key_size", "0"))
                     + Long.parseLong(sums.getOrDefault("raw_value_size", "0"));
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public boolean conserveSpace(boolean exhausted) {
+        try {
+            return compacts && sweeper.conserve(exhausted);
+        } catch (RocksDBException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public boolean fits(long bytes) {
+        return volume.fits(bytes);
+    }
+
+    @Override
+    public boolean mustAwaitReaders(boolean pinned) {
+        try {
+            return (pinned || sweeper.waitsForCursors()) && !volume.fits(MARGINS_PER_SNAPSHOT * volume.marginBytes());
         } catch (RocksDBException e) {
             throw failure(e);
         }

@@ -2,6 +2,8 @@ package io.murmuration.rocksdb;
 
 import io.murmuration.actor.table.TableEngine;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.rocksdb.RocksDatabase.Compactions;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -14,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
@@ -52,6 +55,7 @@ public final class RocksDbEngine implements TableEngine {
     private static final long SLOW_STEP_NANOS = 200_000;
 
     private final OpenFiles files;
+    private final Function<Path, File> volumes;
     private final long slowStepNanos;
     private final LRUCache cache;
     private final WriteBufferManager writeBuffers;
@@ -84,6 +88,12 @@ public final class RocksDbEngine implements TableEngine {
     }
 
     RocksDbEngine(long memoryBytes, OpenFiles files, long slowStepNanos) {
+        this(memoryBytes, files, slowStepNanos, Path::toFile);
+    }
+
+    /** {@code volumes} returns what reports the size and the free space for a directory. */
+    RocksDbEngine(long memoryBytes, OpenFiles files, long slowStepNanos, Function<Path, File> volumes) {
+        this.volumes = volumes;
         this.files = files;
         this.slowStepNanos = slowStepNanos;
         RocksDB.loadLibrary();
@@ -118,11 +128,9 @@ public final class RocksDbEngine implements TableEngine {
                 .setWriteBufferSize(Math.min(64 * MIB, memoryBytes / 8))
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 // Every snapshot adds a small file. Merging more of them at once rewrites the rest less often.
-                .setLevel0FileNumCompactionTrigger(8)
+                .setLevel0FileNumCompactionTrigger(Sweeper.UNMERGED_FILES_MAX)
                 .setMaxBytesForLevelBase(LevelSizing.BYTES_MIN)
-                .setTargetFileSizeBase(8 * MIB)
                 .setTargetFileSizeMultiplier(2)
-                .setMaxCompactionBytes(Sweeper.STEP_BYTES)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors() / 2))
                 .setMaxOpenFiles(OpenFiles.SHARE_MIN)
                 // Each part of the cache of open files would round its share up.
@@ -144,7 +152,7 @@ public final class RocksDbEngine implements TableEngine {
     @Override
     public Database create(Path directory) {
         try {
-            return open(creating, directory);
+            return open(creating, directory, 0);
         } catch (RocksDBException e) {
             throw RocksDatabase.failure(e);
         }
@@ -158,29 +166,38 @@ public final class RocksDbEngine implements TableEngine {
         if (!names.contains("CURRENT") || !names.contains(currentManifest(directory))) {
             throw TableFailed.corrupt(checkpoint + " lacks its manifest", null);
         }
+        long bytes = names.stream()
+                .mapToLong(name -> directory.resolve(name).toFile().length())
+                .sum();
         try {
             return writable
-                    ? open(opening, directory)
+                    ? open(opening, directory, bytes)
                     : new RocksDatabase(
                             RocksDB.openReadOnly(opening, directory.toString()),
                             files,
                             slowStepNanos,
-                            false,
+                            new TableVolume(volumes.apply(directory)),
+                            Compactions.NONE,
                             intact -> {});
         } catch (RocksDBException e) {
             throw RocksDatabase.failure(e);
         }
     }
 
-    private Database open(Options common, Path directory) throws RocksDBException {
+    private Database open(Options common, Path directory, long bytes) throws RocksDBException {
         Path group = directory.resolveSibling(".");
         boolean fresh = common.createIfMissing();
-        boolean compacts = fresh || !corrupt.contains(group);
-        try (Options own =
-                new Options(common).setMaxOpenFiles(files.nextShare()).setDisableAutoCompactions(!compacts)) {
+        TableVolume volume = new TableVolume(volumes.apply(directory));
+        Compactions affordable = volume.fitsAutomaticCompactions(bytes) ? Compactions.AUTOMATIC : Compactions.MANUAL;
+        Compactions compactions = fresh || !corrupt.contains(group) ? affordable : Compactions.NONE;
+        try (Options own = new Options(common)
+                .setMaxOpenFiles(files.nextShare())
+                .setTargetFileSizeBase(volume.stepBytes() / 4)
+                .setMaxCompactionBytes(volume.stepBytes())
+                .setDisableAutoCompactions(compactions != Compactions.AUTOMATIC)) {
             RocksDB database = RocksDB.open(own, directory.toString());
             files.add(database, own.maxOpenFiles());
-            return new RocksDatabase(database, files, slowStepNanos, compacts, intact -> {
+            return new RocksDatabase(database, files, slowStepNanos, volume, compactions, intact -> {
                 if (!intact) {
                     corrupt.add(group);
                 } else if (fresh) {

@@ -136,6 +136,7 @@ final class OpenTable implements TableFiles.Table {
         }
         whileOpen(() -> {
             database.write(rows);
+            reclaimer.wrote(rows);
             return true;
         });
     }
@@ -147,6 +148,7 @@ final class OpenTable implements TableFiles.Table {
 
     @Override
     public BooleanSupplier compact() {
+        reclaimer.requireRoomForRewrite();
         BooleanSupplier released = whileOpen(database::compact);
         return () -> whileOpen(released::getAsBoolean);
     }
@@ -168,6 +170,11 @@ final class OpenTable implements TableFiles.Table {
     @Override
     public void reclaim(DiskLevel disk, BooleanSupplier pinned, LongConsumer resized) {
         reclaimer.start(disk, pinned, resized);
+    }
+
+    @Override
+    public boolean makeRoom(BooleanSupplier pinned) {
+        return reclaimer.makeRoom(pinned);
     }
 
     <T> T use(Function<TableEngine.Database, T> call) {

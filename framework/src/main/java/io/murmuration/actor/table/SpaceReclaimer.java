@@ -3,7 +3,11 @@ package io.murmuration.actor.table;
 import io.murmuration.actor.table.TableEngine.Sweep;
 import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.model.DiskLevel;
+import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.TableFailed;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -11,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Frees the disk space of a table that has shrunk, without further commands. It compacts a few files, and lets the
- * checkpoint release their old versions before it continues. The tables of a node take turns, so they need room for
- * only one such step. Thread-safe.
+ * Frees the disk space of deleted rows, and in a shortage that of overwritten ones, without further commands. It
+ * compacts a few files, and lets the checkpoint release their old versions before it continues. The tables of a node
+ * take turns, so they need room for only one such step. Thread-safe.
  */
 final class SpaceReclaimer {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
@@ -27,6 +31,12 @@ final class SpaceReclaimer {
 
     /** The largest size of the live rows since the last sweep began. */
     private long peakBytes;
+
+    /** The size of the live rows when overwrites last began a sweep, plus all that was written since. */
+    private long accumulatedBytes;
+
+    /** The size of the files before the previous snapshot's writes. */
+    private volatile long settledBytes;
 
     private volatile long rowBytes;
     private volatile DiskLevel disk = DiskLevel.AMPLE;
@@ -46,6 +56,43 @@ final class SpaceReclaimer {
     synchronized void holds(long bytes) {
         rowBytes = bytes;
         peakBytes = Math.max(peakBytes, bytes);
+        accumulatedBytes = Math.max(accumulatedBytes, bytes);
+    }
+
+    synchronized void wrote(List<Row> rows) {
+        for (Row row : rows) {
+            accumulatedBytes += Row.size(row.key(), row.value());
+        }
+    }
+
+    /** See {@link TableFiles.Table#makeRoom}. The log's limit passes the delay on to the leader and its callers. */
+    boolean makeRoom(BooleanSupplier pinned) {
+        Sweep next = Sweep.MORE;
+        while (next == Sweep.MORE && conservesSpace() && table.diskBytes() > settledBytes) {
+            CompletableFuture<Sweep> turn =
+                    CompletableFuture.supplyAsync(() -> advance(pinned, bytes -> {}), task -> engine.schedule(task, 0));
+            // A closed engine drops its tasks, and the table then throws.
+            do {
+                next = turn.copy()
+                        .completeOnTimeout(Sweep.MORE, RETRY_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
+            } while (!turn.isDone() && conservesSpace());
+        }
+        settledBytes = table.diskBytes();
+        // A reader ends by itself. Without one, only the deletions among the next writes can free space.
+        boolean read = disk == DiskLevel.EXHAUSTED && pinned.getAsBoolean();
+        return disk != DiskLevel.EXHAUSTED || !table.use(database -> database.mustAwaitReaders(read));
+    }
+
+    private boolean conservesSpace() {
+        return table.use(database -> database.conserveSpace(disk == DiskLevel.EXHAUSTED));
+    }
+
+    void requireRoomForRewrite() {
+        long bytes = Math.min(rowBytes, table.diskBytes());
+        if (!table.use(database -> database.fits(bytes))) {
+            throw TableFailed.disk("No space left on device for rewriting " + bytes + " bytes", null);
+        }
     }
 
     void start(DiskLevel level, BooleanSupplier pinned, LongConsumer resized) {
@@ -55,25 +102,30 @@ final class SpaceReclaimer {
     }
 
     private void step(long number, BooleanSupplier pinned, LongConsumer resized) {
-        if (number != starts.get()) {
-            return;
+        Sweep next = number == starts.get() ? advance(pinned, resized) : Sweep.DONE;
+        if (next != Sweep.DONE) {
+            engine.schedule(() -> step(number, pinned, resized), next == Sweep.MORE ? 0 : RETRY_MILLIS);
         }
+    }
+
+    private Sweep advance(BooleanSupplier pinned, LongConsumer resized) {
         try {
-            table.renewCheckpoint();
-            Sweep next = pinned.getAsBoolean() ? Sweep.LATER : table.use(this::sweep);
+            boolean flushed = table.renewCheckpoint();
+            // A sweep that began amid a snapshot's writes would miss those that are in no file yet.
+            boolean scarce = (conservesSpace() || disk.reaches(DiskLevel.FULL)) && flushed;
+            Sweep next = pinned.getAsBoolean() ? Sweep.LATER : table.use(database -> sweep(database, scarce));
             boolean current = table.renewCheckpoint();
             resized.accept(table.diskBytes());
-            if (current && next != Sweep.DONE) {
-                engine.schedule(() -> step(number, pinned, resized), next == Sweep.MORE ? 0 : RETRY_MILLIS);
-            }
+            return current ? next : Sweep.DONE;
         } catch (TableFailed failure) {
             if (failure.kind() != TableFailed.Kind.CLOSED) {
                 LOG.warn("deleted entities keep their disk space until the next snapshot ({})", failure.getMessage());
             }
+            return Sweep.DONE;
         }
     }
 
-    private Sweep sweep(TableEngine.Database database) {
+    private Sweep sweep(TableEngine.Database database, boolean scarce) {
         inheritedBytes = unmeasured ? database.storedBytes() : inheritedBytes;
         unmeasured = false;
         // Up to a fifth is the normal share of overwritten rows, for which only a shortage should rewrite the table.
@@ -81,7 +133,19 @@ final class SpaceReclaimer {
             inheritedBytes = 0;
             database.beginSweep();
         }
-        return database.sweep(rowBytes);
+        Sweep next = database.sweep(rowBytes);
+        // Only between sweeps, because each begins at the first key.
+        if (next != Sweep.MORE && scarce && takeOverwrites()) {
+            database.beginSweep();
+            return Sweep.MORE;
+        }
+        return next;
+    }
+
+    private synchronized boolean takeOverwrites() {
+        boolean worthwhile = Backing.hasShrunk(accumulatedBytes, rowBytes, DiskLevel.FULL);
+        accumulatedBytes = worthwhile ? rowBytes : accumulatedBytes;
+        return worthwhile;
     }
 
     private synchronized boolean takeShrinkage(long earlierBytes) {

@@ -23,6 +23,18 @@ public interface TableEngine extends AutoCloseable {
         /** The size of the rows in its files before compression, including deleted and overwritten ones. */
         long storedBytes();
 
+        /**
+         * Leaves all compaction to {@link #sweep} if the node's reserve is exhausted, or if the engine's own might fill
+         * the volume. Returns whether that is so, until the next call.
+         */
+        boolean conserveSpace(boolean exhausted);
+
+        /** Whether the volume has room for new files of this size. */
+        boolean fits(long bytes);
+
+        /** Whether another snapshot might fill the volume, while cursors or a pinned checkpoint keep old files. */
+        boolean mustAwaitReaders(boolean pinned);
+
         /** Makes {@link #sweep} drop all rows that have been deleted or overwritten so far. */
         void beginSweep();
 

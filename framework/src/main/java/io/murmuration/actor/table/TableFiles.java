@@ -28,6 +28,14 @@ public interface TableFiles extends AutoCloseable {
          * @param resized receives the new {@link #diskBytes}
          */
         default void reclaim(DiskLevel disk, BooleanSupplier pinned, LongConsumer resized) {}
+
+        /**
+         * Called before a snapshot's writes. While space is short, it blocks until compaction has caught up with those
+         * of the previous one, or cannot continue. Returns false if they must wait for a reader of old files.
+         */
+        default boolean makeRoom(BooleanSupplier pinned) {
+            return true;
+        }
     }
 
     /** A source whose name ends with {@link TableEnvelope#FILE_SUFFIX}. */

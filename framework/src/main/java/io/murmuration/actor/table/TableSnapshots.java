@@ -134,6 +134,10 @@ public final class TableSnapshots implements AutoCloseable {
         }
         WorkingTable disk = (WorkingTable) table.backing();
         if (disk != null) {
+            if (!damage.exists() && !disk.makeRoom(this::isPinned)) {
+                throw new Codec.CodecException(
+                        "the data volume has no room until a transfer, backup or scan releases its files", null);
+            }
             // First, so that the changes leave the heap even if the rest cannot be encoded.
             disk.write(table);
         }
@@ -339,9 +343,9 @@ public final class TableSnapshots implements AutoCloseable {
 
     /** Reports the node's disk space. The less there is, the fewer dead rows are worth a compaction. */
     public void diskIs(DiskLevel level) {
-        boolean worse = !diskLevel.reaches(level);
+        boolean changed = diskLevel != level;
         diskLevel = level;
-        if (worse) {
+        if (changed) {
             reclaim();
         }
     }
@@ -349,9 +353,12 @@ public final class TableSnapshots implements AutoCloseable {
     /** Begins to free the space of dead rows, without blocking. */
     public void reclaim() {
         synchronized (working) {
-            working.forEach(
-                    table -> table.reclaim(diskLevel, () -> damage.exists() || sources.isReadBelow(Long.MAX_VALUE)));
+            working.forEach(table -> table.reclaim(diskLevel, this::isPinned));
         }
+    }
+
+    private boolean isPinned() {
+        return damage.exists() || sources.isReadBelow(Long.MAX_VALUE);
     }
 
     /** Like {@link #deleteBelow}. Returns whether no transfer or backup still keeps older rows on the disk. */

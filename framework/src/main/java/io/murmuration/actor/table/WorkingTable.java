@@ -106,6 +106,12 @@ final class WorkingTable implements Backing {
         writtenRowBytes = rowBytes;
     }
 
+    /** See {@link TableFiles.Table#makeRoom}. */
+    boolean makeRoom(BooleanSupplier pinned) {
+        TableFiles.Table open = table;
+        return open == null || watched(() -> open.makeRoom(pinned));
+    }
+
     /** See {@link TableFiles.Table#reclaim}. */
     void reclaim(DiskLevel disk, BooleanSupplier pinned) {
         TableFiles.Table open = table;

@@ -7,7 +7,7 @@ public enum DiskLevel {
     LOW,
     /** Only the reserve is left, so callers may add no data. */
     FULL,
-    /** The reserve is running out, so nothing may add data. */
+    /** The reserve is running out, so nothing may add or overwrite data. */
     EXHAUSTED;
 
     public boolean reaches(DiskLevel other) {

@@ -19,6 +19,10 @@ final class DiskSpaceMutants {
                         .patch("core/apply/leader/DiskCheck.java", "values < 0 ||", "")
                         .caughtByUnitTest(
                                 TESTS + "replay.DiskRefusalsTest#deletionsAlwaysPassWithTheirKeysEventsAndEffects"),
+                Mutant.of("disk reserve admits overwrites", SOURCE, "old versions fill the volume")
+                        .patch("core/apply/leader/DiskCheck.java", "|| overwrites(change)", "")
+                        .caughtByUnitTest(
+                                TESTS + "replay.DiskRefusalsTest#overwritesAreRefusedOrWaitWhileTheReserveIsExhausted"),
                 Mutant.of("disk reserve ignores the data", SOURCE, "no snapshot fits")
                         .patch("actor/driver/DiskSpace.java", "needed + 2 * margin", "2 * margin")
                         .caughtByUnitTest(VOLUME + "growthIsRefusedInTimeAndResumesAfterDeletions"),

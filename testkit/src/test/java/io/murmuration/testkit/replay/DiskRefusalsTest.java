@@ -51,6 +51,22 @@ final class DiskRefusalsTest {
     }
 
     @Test
+    void overwritesAreRefusedOrWaitWhileTheReserveIsExhausted() {
+        lead(FeatureLevel.LATEST, Trait.ENTITIES);
+        leader.run("a", "add 1, timer t 100 > add 2");
+        leader.disk = DiskLevel.EXHAUSTED;
+        leader.run("a", "add 4");
+        assertThat(leader.lastReply).isInstanceOf(Reply.Aborted.class);
+        leader.pass(200);
+        assertThat(leader.valueOf("a")).isEqualTo(1);
+
+        leader.disk = DiskLevel.FULL;
+        leader.run("a", "add 8");
+        leader.pass(60_000);
+        assertThat(leader.valueOf("a")).isEqualTo(11);
+    }
+
+    @Test
     void aPlainStateMayChangeButOnlyAcceptedWorkEnlargesIt() {
         lead(FeatureLevel.LATEST, Trait.SHARD);
         leader.run("a", "timer t 100 > note later");

@@ -76,7 +76,13 @@ public final class DiskCheck {
         // These leave by themselves, so they too may use the reserve.
         boolean addsTransient = has(change, Action.Publish.class)
                 || (hasCaller && (next.keyed() != null || has(change, Action.Emit.class)));
-        return exhausted && growth >= 0 && addsTransient;
+        return exhausted && growth >= 0 && (addsTransient || overwrites(change));
+    }
+
+    /** On any member with entities on disk, the old version keeps its space until a compaction. */
+    private static boolean overwrites(Change change) {
+        return change.fold().table() != null
+                && change.valueEdits().anyMatch(edit -> Objects.requireNonNull(edit.value()).length > 0);
     }
 
     /** Leaves out indices and the framework's bookkeeping, which a deletion may enlarge. */

@@ -1,0 +1,140 @@
+package io.murmuration.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.actor.table.TableDirectory;
+import io.murmuration.actor.table.TableEngine;
+import io.murmuration.actor.table.TableFiles;
+import io.murmuration.core.model.DiskLevel;
+import io.murmuration.core.model.table.Row;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A table whose rows are overwritten on a volume that reports little free space. */
+@Tag("extended")
+final class ScarceSpaceTest {
+    private static final int ROWS = 20;
+    private static final int LENGTH = 20_000;
+    private static final long LIVE = ROWS * LENGTH;
+
+    private volatile long freeBytes = 100 << 20;
+    private final Random random = new Random(1);
+
+    @SuppressWarnings("serial") // never serialized
+    private final RocksDbEngine engine =
+            new RocksDbEngine(64 << 20, OpenFiles.ofProcess(), Long.MAX_VALUE, path -> new File("") {
+                @Override
+                public long getTotalSpace() {
+                    return 128 << 20;
+                }
+
+                @Override
+                public long getUsableSpace() {
+                    return freeBytes;
+                }
+            });
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void close() {
+        engine.close();
+    }
+
+    private List<Row> rows() {
+        return IntStream.range(0, ROWS)
+                .mapToObj(key -> {
+                    byte[] value = new byte[LENGTH];
+                    random.nextBytes(value);
+                    return new Row(new byte[] {(byte) key}, value);
+                })
+                .toList();
+    }
+
+    private String overwrite(TableFiles.Table table) {
+        table.write(rows());
+        table.holds(LIVE);
+        return table.checkpoint();
+    }
+
+    private long bytesOf(String checkpoint) {
+        return LocalCluster.entries(folder.resolve(checkpoint), ".sst").stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+    }
+
+    @Test
+    void aFullNodeFreesOverwrittenRowsByItself() {
+        try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table table = files.create();
+            overwrite(table);
+            String checkpoint = overwrite(table);
+
+            table.reclaim(DiskLevel.FULL, () -> false, size -> {});
+
+            await().until(() -> bytesOf(checkpoint) < LIVE + LENGTH);
+        }
+    }
+
+    @Test
+    void aSnapshotWaitsUntilCompactionHasCaughtUp() {
+        freeBytes = 5 * LIVE;
+        try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table table = files.create();
+            for (int round = 0; round < 3; round++) {
+                String checkpoint = overwrite(table);
+                assertThat(table.makeRoom(() -> false)).isTrue();
+                assertThat(bytesOf(checkpoint)).isLessThan(LIVE + LENGTH);
+            }
+        }
+    }
+
+    @Test
+    void neitherAPurgeNorASnapshotOfPinnedFilesGetsTheLastSpace() {
+        try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table table = files.create();
+            overwrite(table);
+            freeBytes = LIVE;
+            table.reclaim(DiskLevel.EXHAUSTED, () -> true, size -> {});
+
+            assertThatThrownBy(table::compact).hasMessageContaining("No space left");
+            assertThat(table.makeRoom(() -> true)).isFalse();
+            assertThat(table.makeRoom(() -> false))
+                    .as("deletions can be written")
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void noCompactionStartsWithoutRoomEvenAfterARestart() throws IOException {
+        freeBytes = LIVE + LENGTH;
+        try (TableEngine.Database table = engine.create(folder.resolve("table"))) {
+            for (int round = Sweeper.UNMERGED_FILES_MAX; round >= 0; round--) {
+                table.write(rows());
+                table.checkpoint(folder.resolve("checkpoint" + round));
+            }
+        }
+        Path work = Files.createDirectory(folder.resolve("reopened"));
+        try (TableEngine.Database table = engine.openCopy(folder.resolve("checkpoint0"), work, true)) {
+            assertThat(table.sweep(LIVE)).isEqualTo(TableEngine.Sweep.LATER);
+            assertThat(table.diskBytes()).isGreaterThan(Sweeper.UNMERGED_FILES_MAX * LIVE);
+
+            freeBytes = 100 << 20;
+            assertThat(table.conserveSpace(true)).isTrue();
+            assertThat(table.conserveSpace(false)).isFalse();
+            await().until(() -> table.diskBytes() < 2 * LIVE);
+        }
+    }
+}
