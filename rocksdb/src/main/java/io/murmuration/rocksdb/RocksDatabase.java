@@ -154,7 +154,8 @@ final class RocksDatabase implements TableEngine.Database {
 
     @Override
     public void checkpoint(Path directory) {
-        try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true);
+        // Otherwise the flush may wait for a compaction that never finds room.
+        try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
                 Checkpoint checkpoint = Checkpoint.create(db)) {
             levels.adjust(db, volume.marginBytes());
             db.flush(waiting);
@@ -201,10 +202,18 @@ final class RocksDatabase implements TableEngine.Database {
 
     @Override
     public boolean conserveSpace(boolean exhausted) {
-        try {
-            return compacts && sweeper.conserve(exhausted);
+        boolean failed = property("rocksdb.background-errors") > 0;
+        try (WriteBatch nothing = new WriteBatch()) {
+            boolean conserves = compacts && sweeper.conserve(exhausted || failed);
+            if (failed) {
+                // Reports any error that also prevents writes, such as corruption.
+                db.write(unlogged, nothing);
+                // Until it is reopened, RocksDB wants room for all inputs of a compaction, even if they are dead.
+                throw TableFailed.disk("No space left on device during an earlier compaction", null);
+            }
+            return conserves;
         } catch (RocksDBException e) {
-            throw failure(e);
+            throw writeFailure(e);
         }
     }
 

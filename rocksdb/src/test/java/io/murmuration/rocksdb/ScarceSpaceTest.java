@@ -14,11 +14,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A table whose rows are overwritten on a volume that reports little free space. */
@@ -114,6 +117,32 @@ final class ScarceSpaceTest {
             assertThat(table.makeRoom(() -> false))
                     .as("deletions can be written")
                     .isTrue();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aCompactionThatFoundNoSpaceMakesTheNextSnapshotReopenTheTable() throws IOException {
+        try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
+            TableFiles.Table table = files.create();
+            overwrite(table);
+            String checkpoint = overwrite(table);
+            Path work = LocalCluster.entries(folder, ".work").get(0);
+            for (int number = 0; number < 50; number++) {
+                Path next = work.resolve(String.format(Locale.ROOT, "%06d.sst", number));
+                if (Files.notExists(next)) {
+                    Files.createSymbolicLink(next, Path.of("/dev/full"));
+                }
+            }
+            assertThatThrownBy(table::compact).hasMessageContaining("cannot use the disk");
+
+            await().untilAsserted(() -> assertThatThrownBy(() -> table.makeRoom(() -> false))
+                    .hasMessageContaining("an earlier compaction"));
+
+            TableFiles.Table reopened = files.copyOf(checkpoint, true);
+            reopened.holds(LIVE);
+            reopened.reclaim(DiskLevel.EXHAUSTED, () -> false, size -> {});
+            await().until(() -> bytesOf(checkpoint) < LIVE + LENGTH);
         }
     }
 
