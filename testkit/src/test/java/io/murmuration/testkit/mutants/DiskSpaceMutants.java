@@ -20,7 +20,7 @@ final class DiskSpaceMutants {
                         .caughtByUnitTest(
                                 TESTS + "replay.DiskRefusalsTest#deletionsAlwaysPassWithTheirKeysEventsAndEffects"),
                 Mutant.of("disk reserve admits overwrites", SOURCE, "old versions fill the volume")
-                        .patch("core/apply/leader/DiskCheck.java", "|| overwrites(change)", "")
+                        .patch("core/apply/leader/DiskCheck.java", "|| writtenBytes(change) > 0", "")
                         .caughtByUnitTest(
                                 TESTS + "replay.DiskRefusalsTest#overwritesAreRefusedOrWaitWhileTheReserveIsExhausted"),
                 Mutant.of("disk reserve ignores the data", SOURCE, "no snapshot fits")

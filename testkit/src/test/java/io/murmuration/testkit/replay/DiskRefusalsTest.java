@@ -67,6 +67,17 @@ final class DiskRefusalsTest {
     }
 
     @Test
+    void aSlightlySmallerOverwriteIsNoDeletion() {
+        lead(FeatureLevel.LATEST, Trait.TABLES);
+        leader.run("a", "fill *500 20");
+        leader.disk = DiskLevel.FULL;
+        assertThat(passes("a", "fill *490 20")).isTrue();
+        leader.disk = DiskLevel.EXHAUSTED;
+        assertThat(passes("a", "fill *480 20")).isFalse();
+        assertThat(passes("a", "fill *220 20")).isTrue();
+    }
+
+    @Test
     void aPlainStateMayChangeButOnlyAcceptedWorkEnlargesIt() {
         lead(FeatureLevel.LATEST, Trait.SHARD);
         leader.run("a", "timer t 100 > note later");

@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a command in the leader's dry run if it adds data while the group is short of disk space. A command that
- * frees data always passes, with its key, events and effects. Not thread-safe.
+ * frees data passes with its key, events and effects, unless it mostly overwrites. Not thread-safe.
  */
 public final class DiskCheck {
 
     /** How the reason for a refusal begins. */
     public static final String REFUSAL =
             "The command was not applied, because the group has no disk space for what it adds. ";
+
+    /** What a deletion may write beyond what it frees, such as the entity of a deleted row. */
+    private static final long REWRITE_BYTES_MAX = 4 << 10;
 
     private final AppliedState<?> state;
     private DiskShortage shortage = DiskShortage.NONE;
@@ -65,7 +68,7 @@ public final class DiskCheck {
         }
         long values = valueGrowth(change);
         if (values < 0 || (values == 0 && deletesRows(change))) {
-            return false;
+            return exhausted && writtenBytes(change) > REWRITE_BYTES_MAX - values && !deletesRows(change);
         }
         // Work may leave a timer in its own place, even a somewhat larger one.
         long allowance = hasCaller || values > 0 ? 0 : 2L * change.command().size();
@@ -76,13 +79,16 @@ public final class DiskCheck {
         // These leave by themselves, so they too may use the reserve.
         boolean addsTransient = has(change, Action.Publish.class)
                 || (hasCaller && (next.keyed() != null || has(change, Action.Emit.class)));
-        return exhausted && growth >= 0 && (addsTransient || overwrites(change));
+        return exhausted && growth >= 0 && (addsTransient || writtenBytes(change) > 0);
     }
 
     /** On any member with entities on disk, the old version keeps its space until a compaction. */
-    private static boolean overwrites(Change change) {
-        return change.fold().table() != null
-                && change.valueEdits().anyMatch(edit -> Objects.requireNonNull(edit.value()).length > 0);
+    private static long writtenBytes(Change change) {
+        return change.fold().table() == null
+                ? 0
+                : change.valueEdits()
+                        .mapToLong(edit -> Objects.requireNonNull(edit.value()).length)
+                        .sum();
     }
 
     /** Leaves out indices and the framework's bookkeeping, which a deletion may enlarge. */
