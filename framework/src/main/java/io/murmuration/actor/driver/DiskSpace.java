@@ -256,6 +256,12 @@ public final class DiskSpace {
         return snapshotNanos;
     }
 
+    /** A save that ran out of space could make the journal fail meanwhile. */
+    synchronized boolean fitsSnapshot(long bytes) {
+        return snapshots.totalBytes() == 0
+                || snapshots.freeBytes() > bytes + Math.min(bytes, snapshots.marginBytes()) / 4;
+    }
+
     long freeForTables() {
         return tables.freeBytes();
     }

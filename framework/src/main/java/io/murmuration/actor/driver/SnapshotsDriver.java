@@ -293,6 +293,13 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         if (core.isRepairing(host.nanos())) {
             tables().unsaved(bytes);
             encodingFailed(request, "its table is corrupt; wait until another member's has arrived");
+        } else if (nextSnapshot != null
+                && !needsExport(bytes)
+                && !nextSnapshot.space().fitsSnapshot(bytes.size())) {
+            encodingFailed(
+                    request,
+                    "No space left on device for its " + bytes.size()
+                            + " bytes; delete data, or free or enlarge the volume");
         } else {
             perform(core.encoded(request.last(), bytes, checksum));
         }

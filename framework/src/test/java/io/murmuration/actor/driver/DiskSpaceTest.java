@@ -99,6 +99,14 @@ class DiskSpaceTest {
     }
 
     @Test
+    void aSnapshotMustLeaveRoomForTheJournal() {
+        assertThat(space.fitsSnapshot(GIB)).as("on an unknown volume").isTrue();
+        levelAt(96 * MIB, 20 * MIB);
+        assertThat(space.fitsSnapshot(19 * MIB)).isFalse();
+        assertThat(space.fitsSnapshot(18 * MIB)).isTrue();
+    }
+
+    @Test
     void aFixedReserveReplacesTheDerivedOne() {
         space = new DiskSpace(10 * GIB);
         assertThat(levelAt(100 * GIB, 9 * GIB)).isEqualTo(DiskLevel.FULL);
