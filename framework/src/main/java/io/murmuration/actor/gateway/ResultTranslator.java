@@ -104,7 +104,7 @@ final class ResultTranslator {
     /** Fails a command that the Gateway was processing when it failed. */
     void interrupted(PendingResult.Claim caller) {
         String sentence = "The Gateway of group " + group + " failed while processing this command, which may have"
-                + " taken effect. Read the state to find out.";
+                + " taken effect. Retry with its idempotency key if it has one, or read the state to find out.";
         caller.fail(new OutcomeUnknownException(sentence));
     }
 

@@ -1,5 +1,7 @@
 package io.murmuration.core.client;
 
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import java.time.Duration;
 import java.util.Locale;
@@ -132,16 +134,19 @@ final class ErrorMessages {
         return String.format(
                 Locale.ROOT,
                 "Command %,d of session %,d with group %s was first sent %,d ms ago, last to %s (copies sent: %,d),"
-                        + " and %s. It may have taken effect, or may still do so. Read the state to find out, or"
-                        + " retry only if the command carries an id of your own that the fold uses to detect"
-                        + " duplicates.",
+                        + " and %s. It may have taken effect, or may still do so. %s",
                 command.sequence,
                 command.session,
                 group,
                 millis(now - command.firstSentAt),
                 command.sentTo,
                 command.copies.sent(),
-                what);
+                what,
+                KeyedCommand.isKeyed(SourcedCommand.unwrap(command.command))
+                        ? "Retry with the same idempotency key: while the key is retained, the command is applied"
+                                + " at most once."
+                        : "Read the state to find out, or retry only if the command carries an id of your own that the"
+                                + " fold uses to detect duplicates.");
     }
 
     static String tooManyAdminRequests(String group, int max, Duration after) {

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.model.ClientRpc.Propose;
 import io.murmuration.core.model.ClientRpc.Refusal;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +50,19 @@ class HonestOutcomesTest {
                 .contains("Command 2 of session 40")
                 .contains("3,000 ms ago")
                 .contains("id of your own");
+    }
+
+    @Test
+    void anUnknownOutcomeOfAKeyedCommandAdvisesARetryWithItsKey() {
+        Encoded keyed = new KeyedCommand("key", 1, Driver.COMMAND).wrapped();
+        driver.ask(SourcedCommand.wrap(new Source.Caller("ada"), keyed), TIMEOUT);
+        driver.take();
+
+        driver.pass(TIMEOUT);
+
+        assertThat(driver.failed().sentence())
+                .contains("Retry with the same idempotency key")
+                .doesNotContain("id of your own");
     }
 
     @Test
