@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.murmuration.actor.StoredForms;
 import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.request.OmittedCommand;
 import io.murmuration.pekko.PekkoInternals;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -96,6 +97,9 @@ final class CommandReader implements AutoCloseable {
     }
 
     Shown read(Encoded command) {
+        if (OmittedCommand.isOmitted(command)) {
+            return new Shown(command.manifest() + " (contents not logged)", null, null);
+        }
         JsonNode json = StoredForms.isCbor(command) ? tree(command) : null;
         try {
             Object decoded = forms.command(command);

@@ -2,12 +2,14 @@ package io.murmuration.tool.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.OmittedCommand;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
@@ -71,6 +73,17 @@ final class EntryLinesTest {
                         line -> assertThat(line).contains("'caller':'a\\nb','key':'k','serializer':99"),
                         line -> assertThat(line).contains(field + ",'serializer':99"),
                         line -> assertThat(line).contains(field));
+    }
+
+    @Test
+    void printsTheTypeKeyAndCallerOfAnOmittedCommand() {
+        Encoded keyed = new KeyedCommand("k", 1, new Encoded(99, "Add", new byte[500])).wrapped();
+        Encoded omitted = OmittedCommand.of(SourcedCommand.wrap(new Source.Caller("ada"), keyed));
+        print(List.of(new Payload.Aborted(
+                new Payload.Proposed(7, 1, 1, omitted), new Reply.Aborted(Reply.Aborted.Cause.BACKLOG_FULL, "Full."))));
+
+        assertThat(text.toString()).contains("key \"k\"  Add (contents not logged)  caller \"ada\"");
+        assertThat(json.toString()).contains("Add (contents not logged)").doesNotContain("undecoded");
     }
 
     @Test

@@ -6,7 +6,9 @@ import io.murmuration.core.apply.leader.DiskCheck;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.Payload;
 import io.murmuration.testkit.replay.Application.Trait;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +66,27 @@ final class DiskRefusalsTest {
         leader.run("a", "add 8");
         leader.pass(60_000);
         assertThat(leader.valueOf("a")).isEqualTo(11);
+    }
+
+    @Test
+    void aRefusedCommandIsLoggedWithoutItsBytesAndItsKeyStaysFree() {
+        Programs.Do large = new Programs.Do("a", "add 1, reply " + "x".repeat(2_000));
+        for (int level : List.of(FeatureLevel.PENDING_WORK, FeatureLevel.LATEST)) {
+            lead(level, Trait.ENTITIES);
+            int before = leader.log.entries.size();
+            leader.disk = DiskLevel.FULL;
+            leader.ask(large);
+            leader.runOnce(large, "key");
+            assertThat(leader.log.entries.stream().skip(before))
+                    .filteredOn(entry -> entry.payload() instanceof Payload.Aborted)
+                    .hasSize(2)
+                    .allMatch(entry -> StoredLog.bytesOf(entry).length < 400);
+
+            leader.disk = DiskLevel.AMPLE;
+            leader.runOnce(large, "key");
+            leader.runOnce(large, "key");
+            assertThat(leader.valueOf("a")).isEqualTo(1);
+        }
     }
 
     @Test

@@ -2,10 +2,12 @@ package io.murmuration.core.apply.leader;
 
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.OmittedCommand;
 import io.murmuration.core.model.request.SourcedCommand;
 import org.jspecify.annotations.Nullable;
 
@@ -52,22 +54,20 @@ record Refusal(
         };
     }
 
-    private static Payload withoutKey(Payload payload) {
-        return payload instanceof Payload.Proposed asked
-                ? new Payload.Proposed(
-                        asked.session(),
-                        asked.sequence(),
-                        asked.lowest(),
-                        SourcedCommand.wrap(
-                                SourcedCommand.sourceOf(asked.command()),
-                                KeyedCommand.commandOf(SourcedCommand.unwrap(asked.command()))))
-                : payload;
+    private Encoded loggedForm(Encoded command) {
+        if (cause == FailureCause.FOLD_FAILED || cause == FailureCause.UNREADABLE_ENTITY) {
+            return SourcedCommand.wrap(
+                    SourcedCommand.sourceOf(command), KeyedCommand.commandOf(SourcedCommand.unwrap(command)));
+        }
+        // The command would take the room in the log that deletions need.
+        return cause == FailureCause.NO_DISK_SPACE ? OmittedCommand.of(command) : command;
     }
 
     private Payload aborted(Payload original, String text) {
         return new Payload.Aborted(
-                cause == FailureCause.FOLD_FAILED || cause == FailureCause.UNREADABLE_ENTITY
-                        ? withoutKey(original)
+                original instanceof Payload.Proposed asked
+                        ? new Payload.Proposed(
+                                asked.session(), asked.sequence(), asked.lowest(), loggedForm(asked.command()))
                         : original,
                 new Reply.Aborted(
                         cause.isTemporary() ? Reply.Aborted.Cause.BACKLOG_FULL : Reply.Aborted.Cause.FOLD_THREW, text));

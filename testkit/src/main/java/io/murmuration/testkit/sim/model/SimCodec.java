@@ -12,6 +12,7 @@ import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Snapshot;
 import io.murmuration.core.model.hash.ValueDigests;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.OmittedCommand;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.Command;
@@ -148,6 +149,7 @@ public final class SimCodec implements Codec {
         }
         Encoded encoded = asked((Command<?>) value);
         calls.put(encoded, asking);
+        calls.put(OmittedCommand.of(encoded), asking);
         return Encodings.of(encoded);
     }
 

@@ -1,10 +1,12 @@
 package io.murmuration.testkit.sim.shards;
 
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.OmittedCommand;
 import io.murmuration.core.model.request.Source;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
@@ -61,8 +63,11 @@ final class SourceChecker {
                     receiver);
         } else if (payload instanceof Payload.Proposed proposed && SystemCommand.of(proposed.command()) == null) {
             Source source = SourcedCommand.sourceOf(proposed.command());
-            Object command =
-                    node.group().codec().decode(KeyedCommand.commandOf(SourcedCommand.unwrap(proposed.command())));
+            Encoded logged = KeyedCommand.commandOf(SourcedCommand.unwrap(proposed.command()));
+            if (entry.payload() instanceof Payload.Aborted && OmittedCommand.isOmitted(logged)) {
+                return;
+            }
+            Object command = node.group().codec().decode(logged);
             if (command instanceof Relayed<?> envelope && envelope.command() instanceof Parcel parcel) {
                 Sending sending = parcel.sending();
                 require(source == null ? !required : names(source, sending), node, entry, source);
