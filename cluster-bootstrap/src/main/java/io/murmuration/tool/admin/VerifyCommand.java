@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.EntityTable;
 import io.murmuration.bootstrap.admin.json.GroupDocuments.Verified;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -74,8 +75,7 @@ public final class VerifyCommand extends ServiceCommand {
         List<List<String>> rows = new ArrayList<>();
         result.hashes()
                 .forEach((node, hash) -> rows.add(List.of(node, differing.contains(node) ? "DIFFERS" : "ok", hash)));
-        result.unanswered()
-                .forEach((node, why) -> rows.add(List.of(node, isBadIndex(why) ? "BAD INDEX" : "NO ANSWER", "-")));
+        result.unanswered().forEach((node, why) -> rows.add(List.of(node, labelOf(why), "-")));
         output.table("NODE RESULT HASH", rows.stream());
         result.unanswered().forEach((node, why) -> output.line("%s: %s", node, why));
         output.line("Group %s at index %d: %s", target.group(), result.index(), verdict(result, target.group()));
@@ -89,6 +89,10 @@ public final class VerifyCommand extends ServiceCommand {
             return "all members have the same state.";
         } else if (differing.isEmpty() && result.unanswered().values().stream().anyMatch(VerifyCommand::isBadIndex)) {
             return "an index does not match its rows. If only some members report that, reseed them.";
+        } else if (differing.isEmpty()
+                && result.unanswered().values().stream().anyMatch(TableFailed::tellsOfCorruption)) {
+            return "an entity store was corrupt. Its member repairs it from an intact one, and may have done so"
+                    + " already. Check its disk, and verify again.";
         } else if (differing.isEmpty()) {
             return "not verified, because not all members answered.";
         } else if (differing.size() == result.hashes().size()) {
@@ -98,6 +102,10 @@ public final class VerifyCommand extends ServiceCommand {
                 + " \"murmuration reseed --group " + group
                 + "\" with the URL of each node that differs. During a migration, finish"
                 + " the upgrade and verify again instead.";
+    }
+
+    static String labelOf(String why) {
+        return isBadIndex(why) ? "BAD INDEX" : TableFailed.tellsOfCorruption(why) ? "CORRUPT" : "NO ANSWER";
     }
 
     private static boolean isBadIndex(String why) {

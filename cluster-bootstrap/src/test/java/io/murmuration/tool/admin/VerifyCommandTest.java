@@ -2,9 +2,17 @@ package io.murmuration.tool.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.core.model.table.TableFailed;
 import org.junit.jupiter.api.Test;
 
 final class VerifyCommandTest {
+
+    @Test
+    void aCorruptMemberIsToldFromASilentOne() {
+        assertThat(VerifyCommand.labelOf("Its state cannot be hashed: " + TableFailed.corrupt("a bad block", null)))
+                .isEqualTo("CORRUPT");
+        assertThat(VerifyCommand.labelOf("It did not answer.")).isEqualTo("NO ANSWER");
+    }
 
     @Test
     void theDefaultTimeoutGrowsWithTheTableUpToWhatANodeAccepts() {

@@ -2,7 +2,6 @@ package io.murmuration.actor.table;
 
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.memory.HeapClaim;
-import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.TableEnvelope;
 import io.murmuration.core.model.table.TableFailed;
@@ -33,10 +32,7 @@ final class HeapRows implements Consumer<Row>, AutoCloseable {
         this.heap = heap;
         long bytesMax = Math.min(snapshotBytesMax, Runtime.getRuntime().maxMemory() / 2);
         if (!envelope.source().isEmpty() && envelope.rowBytes() > bytesMax) {
-            throw new Codec.CodecException(
-                    "Its entities have " + envelope.rowBytes() + " bytes, which exceeds half of the heap or"
-                            + " murmuration.snapshot-bytes-max. Set murmuration.entities.storage = disk.",
-                    null);
+            throw TableFailed.tooLargeForHeap(envelope.rowBytes(), snapshotBytesMax);
         }
         claim = new HeapClaim(heap);
         // A snapshot that has been in a heap before must open if it can.

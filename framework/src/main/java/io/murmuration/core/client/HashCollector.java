@@ -5,6 +5,7 @@ import io.murmuration.core.model.MachineRpc.HashReport;
 import io.murmuration.core.model.MachineRpc.HashReport.Stage;
 import io.murmuration.core.model.MachineRpc.HashWanted;
 import io.murmuration.core.model.Rpc;
+import io.murmuration.core.model.table.TableFailed;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -46,6 +47,9 @@ public final class HashCollector {
     private final long silenceMillis;
     private final BiConsumer<String, Rpc> send;
     private final Map<String, Node> nodes = new TreeMap<>();
+
+    /** The first corruption that each node has reported. A repair must not hide a bad disk from the operator. */
+    private final Map<String, String> corruption = new TreeMap<>();
 
     /** The configuration at the highest applied index that was reported. */
     private List<String> members;
@@ -147,11 +151,13 @@ public final class HashCollector {
         node.speaks = answer instanceof HashReport;
         if (answer instanceof HashReport report) {
             node.refusal = null;
+            noteCorruption(from, report.detail());
             if (report.stage() != Stage.FORWARDED) {
                 reported(from, node, report);
             }
         } else if (answer instanceof ClientRpc.QueryRefused refused) {
             node.refusal = refused.why();
+            noteCorruption(from, refused.why());
         } else {
             node.refusal = "It runs a build of Murmuration that cannot hash its state. Upgrade it.";
         }
@@ -186,11 +192,30 @@ public final class HashCollector {
             }
         });
         Result last = result();
-        return !isComplete()
-                        && best != null
-                        && best.hashes().size() > last.hashes().size()
-                ? best
-                : last;
+        return withCorruption(
+                !isComplete()
+                                && best != null
+                                && best.hashes().size() > last.hashes().size()
+                        ? best
+                        : last);
+    }
+
+    private void noteCorruption(String from, String why) {
+        if (TableFailed.tellsOfCorruption(why)) {
+            corruption.putIfAbsent(from, why);
+        }
+    }
+
+    private Result withCorruption(Result result) {
+        Map<String, String> hashes = new TreeMap<>(result.hashes());
+        Map<String, String> unanswered = new TreeMap<>(result.unanswered());
+        corruption.forEach((name, why) -> {
+            if (members.contains(name)) {
+                hashes.remove(name);
+                unanswered.put(name, why);
+            }
+        });
+        return new Result(result.index(), hashes, unanswered);
     }
 
     private void reported(String from, Node node, HashReport report) {

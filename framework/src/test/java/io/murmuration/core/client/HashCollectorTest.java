@@ -7,6 +7,7 @@ import io.murmuration.core.model.MachineRpc.HashReport;
 import io.murmuration.core.model.MachineRpc.HashReport.Stage;
 import io.murmuration.core.model.MachineRpc.HashWanted;
 import io.murmuration.core.model.Rpc;
+import io.murmuration.core.model.table.TableFailed;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,32 @@ class HashCollectorTest {
         }
 
         assertThat(wanted("b").index()).isEqualTo(110);
+    }
+
+    @Test
+    void reportsCorruptionThatWasRepairedMeanwhileButNoOtherPassingFailure() {
+        String prefix = "Its state cannot be hashed: ";
+        String corrupt = prefix + TableFailed.corrupt("a bad block", null);
+        allAt(100);
+        collector.received("a", new HashReport(ID, 1, Stage.FAILED, corrupt, 100, MEMBERS));
+        collector.received("b", new HashReport(ID, 1, Stage.FAILED, prefix + TableFailed.closed(), 100, MEMBERS));
+        report("a", Stage.PASSED, 101);
+        MEMBERS.forEach(node -> report(node, Stage.HASHED, 103));
+
+        HashCollector.Result result = collector.finish();
+
+        assertThat(result.hashes()).containsOnlyKeys("b", "c");
+        assertThat(result.unanswered()).containsExactly(Map.entry("a", corrupt));
+    }
+
+    @Test
+    void reportsCorruptionThatHadStoppedAReplica() {
+        String why = TableFailed.corrupt("a bad block", null).getMessage();
+        collector.received("a", new ClientRpc.QueryRefused(ID, 0, ClientRpc.Refusal.CLOSED, why));
+        allAt(100);
+        MEMBERS.forEach(node -> report(node, Stage.HASHED, 100));
+
+        assertThat(collector.finish().unanswered()).containsExactly(Map.entry("a", why));
     }
 
     @Test

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 public final class TableFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    /** Only the text of a failure reaches another node, so this must not change. */
+    private static final String CORRUPTION = "The table of entities is corrupt (";
+
     /** What can help. */
     public enum Kind {
         /** Stored data is wrong or missing, so the replica needs another member's. */
@@ -29,8 +32,7 @@ public final class TableFailed extends RuntimeException {
 
     /** {@code finding} is a clause. */
     public static TableFailed corrupt(String finding, @Nullable Throwable cause) {
-        return new TableFailed(
-                Kind.CORRUPT, "The table of entities is corrupt (" + finding + "). Check this node's disk.", cause);
+        return new TableFailed(Kind.CORRUPT, CORRUPTION + finding + "). Check this node's disk.", cause);
     }
 
     /** {@code finding} is a clause. */
@@ -54,9 +56,26 @@ public final class TableFailed extends RuntimeException {
                 null);
     }
 
+    public static TableFailed tooLargeForHeap(long bytes, long snapshotBytesMax) {
+        return new TableFailed(
+                Kind.HEAP,
+                "This replica's entity store does not fit in the heap: its " + bytes + " bytes exceed "
+                        + (bytes > snapshotBytesMax
+                                ? "murmuration.snapshot-bytes-max (" + snapshotBytesMax + ")"
+                                : "half of the maximum heap size")
+                        + ". What it has stored is intact. Restart the node with murmuration.entities.storage = disk,"
+                        + " or raise that limit.",
+                null);
+    }
+
     public static TableFailed closed() {
         return new TableFailed(
                 Kind.CLOSED, "The table of entities has been closed or replaced, because its replica moved on.", null);
+    }
+
+    /** Whether the reason that a member has reported includes a {@link #corrupt} failure. */
+    public static boolean tellsOfCorruption(String why) {
+        return why.contains(CORRUPTION);
     }
 
     public Kind kind() {

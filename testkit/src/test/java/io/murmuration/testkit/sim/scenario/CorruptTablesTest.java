@@ -11,6 +11,7 @@ import io.murmuration.actor.Wire;
 import io.murmuration.core.client.HashCollector;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.SnapshotRpc;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -70,7 +71,7 @@ final class CorruptTablesTest {
         group.nodes().forEach(CorruptTablesTest::corrupt);
         List<Long> runs = runs();
 
-        assertThat(verify().unanswered().values()).hasSize(3).allMatch(why -> why.contains("is corrupt"));
+        assertThat(verify().unanswered().values()).hasSize(3).allMatch(TableFailed::tellsOfCorruption);
         group.pass(20);
         group.nodes().forEach(this::readCorruptRow);
 
