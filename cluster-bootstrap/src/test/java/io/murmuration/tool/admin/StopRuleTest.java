@@ -57,6 +57,17 @@ final class StopRuleTest {
     }
 
     @Test
+    void aNodeIsNeededIfOnlyItCompletesAMajorityWithDiskSpace() {
+        group("g", "n1", "n2", "n3");
+        finding(replica("n3"), "DISK_FULL", "n3");
+        assertThat(reasons("n2")).containsExactly("g DISK_FULL");
+        assertThat(reasons("n3")).isEmpty();
+
+        finding(replica("n1"), "DISK_FULL", "n1");
+        assertThat(reasons("n2")).as("growth is refused anyway").isEmpty();
+    }
+
+    @Test
     void theLinksOfAnOlderReleaseCountAsWorking() {
         group("g", "n1", "n2", "n3");
         probing.addAll(List.of("n1", "n2"));

@@ -3,6 +3,7 @@ package io.murmuration.actor.status;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.ReplicaRole;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,13 +15,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param chainExpired whether the node would refuse to start with its certificate chain
  * @param reaches by group, the other voters that have answered the node; empty before 0.5.0
+ * @param diskFull the groups for which the node has no disk space
  */
 public record NodeReport(
         String node,
         boolean chainExpired,
         List<ReplicaReport> replicas,
         EntityCheck entities,
-        Map<String, List<String>> reaches) {
+        Map<String, List<String>> reaches,
+        Set<String> diskFull) {
     /** The kinds of finding which say that the node they are about has not stored and applied the log. */
     private static final Set<String> BEHIND =
             Set.of("REPLICA_DOWN", "NOT_A_MEMBER", "STALLED", "NOT_APPLIED", "MEMBER_BEHIND", "FORKED", "OTHER_GROUP");
@@ -60,7 +63,11 @@ public record NodeReport(
     public static NodeReport of(JsonNode statuses, JsonNode explanations) {
         String node = statuses.path("node").asText();
         Map<String, Set<String>> behind = new HashMap<>();
+        Set<String> diskFull = new HashSet<>();
         for (JsonNode explanation : explanations.path("groups")) {
+            if (explanation.path("findings").findValuesAsText("kind").contains("DISK_FULL")) {
+                diskFull.add(explanation.path("group").asText());
+            }
             behind.put(
                     explanation.path("group").asText(),
                     explanation
@@ -83,7 +90,12 @@ public record NodeReport(
                 .properties()
                 .forEach(group -> reaches.put(group.getKey(), texts(group.getValue())));
         return new NodeReport(
-                node, explanations.path("chainExpired").asBoolean(), replicas, EntityCheck.of(explanations), reaches);
+                node,
+                explanations.path("chainExpired").asBoolean(),
+                replicas,
+                EntityCheck.of(explanations),
+                reaches,
+                diskFull);
     }
 
     private static ReplicaReport replica(String node, JsonNode status, Set<String> behind) {

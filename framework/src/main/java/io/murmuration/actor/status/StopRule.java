@@ -47,6 +47,8 @@ public final class StopRule {
         NO_MAJORITY,
         /** Enough voters remain, but too few of them reach each other. */
         NOT_CONNECTED,
+        /** Without the node, no majority has disk space, so the group would refuse to grow. */
+        DISK_FULL,
         MEMBERS_CHANGING,
         /** The node's replica knows no leader. That ends with an election, or shows that the replica is not needed. */
         ELECTING,
@@ -288,7 +290,9 @@ public final class StopRule {
                 List<String> healthy = others.stream()
                         .filter(voter -> fault(leading, voter) == null)
                         .toList();
-                return keepsALeader(leading.node(), healthy, needed) ? null : notConnected(healthy);
+                return keepsALeader(leading.node(), healthy, needed)
+                        ? diskFull(leading, healthy, needed)
+                        : notConnected(healthy);
             }
             return blocked(
                     Reason.NO_MAJORITY,
@@ -311,6 +315,19 @@ public final class StopRule {
                     .filter(voter -> reached(voter, healthy) >= needed)
                     .toList();
             return !candidates.isEmpty() && (candidates.equals(healthy) || keepsALeader(current, candidates, needed));
+        }
+
+        private @Nullable Blocker diskFull(ReplicaReport leading, List<String> healthy, int needed) {
+            List<String> full = healthy.stream().filter(this::isFull).toList();
+            return healthy.size() - full.size() == needed - 1 && fault(leading, node) == null && !isFull(node)
+                    ? blocked(
+                            Reason.DISK_FULL,
+                            "It would refuse commands that add data. First free disk space on " + list(full) + ".")
+                    : null;
+        }
+
+        private boolean isFull(String voter) {
+            return Objects.requireNonNull(reports.get(voter)).diskFull().contains(group);
         }
 
         private long reached(String from, List<String> voters) {
