@@ -123,9 +123,11 @@ final class ReadQueue {
         MachineActivity.Kind interrupted = machine.begin(MachineActivity.Kind.READING);
         try {
             while (!paused && !batches.isEmpty()) {
-                paused = !batches.element().run(context);
-                if (!paused) {
-                    batches.remove();
+                // A batch that throws must never be reported as done, because the next Machine repeats its reads.
+                ReadBatch next = batches.remove();
+                paused = !next.run(context);
+                if (paused) {
+                    batches.push(next);
                 }
             }
         } finally {

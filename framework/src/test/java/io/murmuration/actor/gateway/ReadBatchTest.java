@@ -2,6 +2,7 @@ package io.murmuration.actor.gateway;
 
 import static io.murmuration.actor.gateway.GatewayFixture.stateAt;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.actor.GatewayMessage;
 import io.murmuration.actor.MachineActivity;
@@ -15,6 +16,7 @@ import io.murmuration.core.apply.entities.Backing;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import java.lang.reflect.InvocationHandler;
@@ -71,6 +73,37 @@ final class ReadBatchTest {
 
     private GatewayPort port() {
         return fake(GatewayPort.class, (self, method, message) -> message == null ? used : events.add(message[0]));
+    }
+
+    @Test
+    void aBatchWhoseTableFailsIsLeftToTheNextMachine() {
+        GatewayMessage done = new GatewayMessage.Flush();
+        GatewayMessage.Read failing = new GatewayMessage.Read(
+                context -> {
+                    throw TableFailed.corrupt("a wrong checksum", null);
+                },
+                true,
+                0,
+                1,
+                new PendingResult());
+
+        assertThatThrownBy(() -> run(new ReadBatch.Numbered(1, new PendingRead(failing, null)), done))
+                .isInstanceOf(TableFailed.class);
+        run(read(2, 10), new GatewayMessage.Wake());
+
+        assertThat(events).contains(2L).doesNotContain(done);
+    }
+
+    private void run(ReadBatch.Numbered read, GatewayMessage done) {
+        AnswerWindow window = new AnswerWindow(NodeMemory.unlimited().pool(MemoryUse.ANSWERS));
+        new ReadBatch(
+                        new ArrayDeque<>(List.of(read)),
+                        queue,
+                        new CompletionDispatcher(Runnable::run),
+                        port(),
+                        done,
+                        window)
+                .accept(stateAt("plain", 1));
     }
 
     @Test
