@@ -84,8 +84,16 @@ final class CommandAdmission {
     /** The leader has applied a command. */
     void answered(PendingCommand command, long now) {
         shedder.served(1, now - command.request.askedAt(), now);
+        ended(command.request, now);
         if (command.batch != null) {
             var unused = flight.ended(command.batch.number, now);
+        }
+    }
+
+    /** A command has an outcome, or has timed out. */
+    void ended(Request request, long now) {
+        if (request.essential() && holdsBack) {
+            shedder.essentialWaits(now - request.askedAt(), now);
         }
     }
 

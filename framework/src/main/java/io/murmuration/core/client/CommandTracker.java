@@ -378,6 +378,7 @@ final class CommandTracker {
     void expire(long now, String notJoined, List<Effect> out) {
         PendingCommand command = backlog.nextToExpire();
         while (command != null && Deadline.due(command.request.deadline(), now)) {
+            admission.ended(command.request, now);
             remove(command);
             if (command.copies.mayTakeEffect()) {
                 unknown(command, now, "no outcome arrived before the deadline", out);

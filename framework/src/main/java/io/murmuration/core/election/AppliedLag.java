@@ -1,5 +1,6 @@
 package io.murmuration.core.election;
 
+import io.murmuration.core.model.ElectionRpc.HeartbeatReply;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.time.Deadline;
 import java.util.Collection;
@@ -25,6 +26,9 @@ final class AppliedLag {
     /** When a voter was first seen to have applied more than that. */
     private long readySince = Deadline.NEVER;
 
+    /** Since when some healthy member has had entries that it should have applied. */
+    private long laggingSince = Deadline.NEVER;
+
     AppliedLag(ElectionState state, long now) {
         this.state = state;
         this.required = state.stalls.applied();
@@ -47,6 +51,22 @@ final class AppliedLag {
 
     boolean isBehind(long applied) {
         return applied < required;
+    }
+
+    /** Whether, for as long as a stall takes, some member has lacked nothing but the time to apply its log. */
+    boolean anyLags(Collection<FollowerContact> followers, long now) {
+        for (FollowerContact follower : followers) {
+            HeartbeatReply said = follower.said;
+            if (said != null
+                    && now - follower.heardAt < state.timeout
+                    && said.healthy()
+                    && said.applied() < Math.min(required, said.last().index())) {
+                laggingSince = laggingSince == Deadline.NEVER ? now : laggingSince;
+                return now - laggingSince >= StallDetector.STALL_TIMEOUTS * state.timeout;
+            }
+        }
+        laggingSince = Deadline.NEVER;
+        return false;
     }
 
     /**

@@ -117,6 +117,7 @@ final class Leadership {
         confirmed(now);
         transfers.check(now);
         transfers.checkLearners(this::appliedBy);
+        transfers.checkLag(followers.values(), now);
     }
 
     private long appliedBy(Peer peer) {

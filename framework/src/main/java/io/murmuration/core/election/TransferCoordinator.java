@@ -35,6 +35,7 @@ final class TransferCoordinator {
     private final long earlyUntil;
     private List<Peer> replaying = List.of();
     private List<Peer> yielding = List.of();
+    private boolean lagging;
     private boolean preferred;
     private boolean leaving;
     private boolean stuckReported;
@@ -99,6 +100,14 @@ final class TransferCoordinator {
         if (!behind.equals(replaying)) {
             replaying = behind;
             answer(new HandOverStep.Replaying(behind));
+        }
+    }
+
+    /** Tells Log when a member begins or ceases to lag behind with its applied index. */
+    void checkLag(Collection<FollowerContact> followers, long now) {
+        if (lag.anyLags(followers, now) != lagging) {
+            lagging = !lagging;
+            answer(new HandOverStep.Lagging(lagging));
         }
     }
 

@@ -86,6 +86,7 @@ final class DeadlineCheck {
         }
         int before = proposals.size();
         if (proposals.waitedNanos(now) >= unit / 10) {
+            proposals.firstEssential().ifPresent(message -> shedder.essentialWaits(now - message.queuedAt, now));
             ahead = reserved;
             proposals.shed(state, reserved, due -> isLate(due, latency, now));
             proposals.askForDeadlines(state, unit / 2, now);

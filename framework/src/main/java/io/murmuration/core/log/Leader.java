@@ -87,6 +87,7 @@ final class Leader {
     private final FeatureActivation activation;
     private final DryRunGate dryRun = new DryRunGate();
     private final FoldWindow folds;
+    private final FoldPacer pacer;
     private final CommitWindow commits;
     private final DeadlineCheck deadlines;
     /** A reading of both clocks, from which configuration entries get their timestamps. */
@@ -110,6 +111,7 @@ final class Leader {
         this.term = term;
         this.noOp = state.tail().lastIndex() + 1;
         this.folds = new FoldWindow(state.settings().timeoutNanos(), noOp);
+        this.pacer = new FoldPacer(state.settings().timeoutNanos());
         this.commits = new CommitWindow(state.settings().timeoutNanos());
         this.deadlines = new DeadlineCheck(state, proposals);
         this.epoch = Epoch.begin(state.self(), term, state.tail().last(), at.nanos(), at.millis());
@@ -405,6 +407,8 @@ final class Leader {
     void transferStep(HandOverStep step, long now) {
         if (step instanceof HandOverStep.Replaying replaying) {
             coordinator.replaying(replaying.learners(), now);
+        } else if (step instanceof HandOverStep.Lagging lagging) {
+            pacer.lagging(lagging.any(), now);
         } else {
             transfer.step(step, now);
         }
@@ -417,7 +421,8 @@ final class Leader {
     void flush(long now) {
         while (!transfer.holdsBack() && !proposals.isEmpty() && mayBegin(now)) {
             int room = room();
-            if (room == 0) {
+            // With dry runs, the leader has more work than its followers anyway.
+            if (room == 0 || (!state.dryRuns() && pacer.holdsBack(now))) {
                 deadlines.backlogged(now);
                 return;
             }
@@ -533,6 +538,7 @@ final class Leader {
     void folded(long busyNanos, long now) {
         boolean waited = folds.isFull();
         folds.applied(state.applied(), busyNanos, now);
+        pacer.folded(busyNanos, now);
         if (waited) {
             flush(now);
         }
@@ -606,6 +612,9 @@ final class Leader {
         if (transfer.wake(now) || retries) {
             flush(now);
         }
+        if (pacer.resumes(now)) {
+            flush(now);
+        }
         if (dryRun.resumes(now)) {
             flush(now);
         }
@@ -622,7 +631,7 @@ final class Leader {
     long wakeAt() {
         long at = Deadline.earlier(Deadline.earlier(replication.wakeAt(), coordinator.wakeAt()), transfer.wakeAt());
         at = Deadline.earlier(at, Deadline.earlier(rollout.wakeAt(), promotion.wakeAt()));
-        at = Deadline.earlier(at, deadlines.wakeAt());
+        at = Deadline.earlier(at, Deadline.earlier(deadlines.wakeAt(), pacer.wakeAt()));
         return Deadline.earlier(Deadline.earlier(at, dryRun.wakeAt()), activation.wakeAt());
     }
 

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -235,6 +236,10 @@ final class Proposals {
     /** How long the first entry has been in the queue, or 0. */
     long waitedNanos(long now) {
         return queue.isEmpty() ? 0 : now - queue.element().queuedAt;
+    }
+
+    Optional<QueuedMessage> firstEssential() {
+        return queue.stream().filter(QueuedMessage::isEssential).findFirst();
     }
 
     /** Asks each Gateway for the deadlines that are missing, and again after an interval. */

@@ -2,6 +2,9 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.Payload;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
+import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.core.model.time.Deadline;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -36,6 +39,9 @@ final class QueuedMessage {
 
     long askedLastAt;
 
+    /** Null until it is needed. */
+    private @Nullable Boolean essential;
+
     /** The known deadlines, by sequence number. */
     private Map<Long, DeadlineCheck.Due> deadlines = Map.of();
 
@@ -47,6 +53,17 @@ final class QueuedMessage {
         this.queuedAt = at.nanos();
         this.sequences = sequences;
         this.payloads = payloads;
+    }
+
+    /** Whether it has a command of an operator or of another shard. */
+    boolean isEssential() {
+        if (essential == null) {
+            essential = payloads.stream()
+                    .anyMatch(payload -> payload instanceof Payload.Proposed proposed
+                            && (SourcedCommand.sourceOf(proposed.command()) instanceof Source.Dependency
+                                    || SystemCommand.of(proposed.command()) != null));
+        }
+        return essential;
     }
 
     long batchAt(int position) {

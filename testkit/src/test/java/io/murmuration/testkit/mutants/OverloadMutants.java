@@ -15,6 +15,15 @@ final class OverloadMutants {
                 Mutant.of("callers wait for a whole wave of timers", SOURCE, "no command is answered meanwhile")
                         .patch("core/log/Leader.java", "own && proposals.beginsWithOwn()", "false")
                         .caughtByUnitTest(PEAKS + "aWaveOfTimersTakesTurnsWithTheCallers"),
+                Mutant.of("leader never waits for a member that folds", SOURCE, "the member never catches up")
+                        .patch("core/log/Leader.java", "pacer.holdsBack(now)", "false")
+                        .caughtByUnitTest(PEAKS + "aFollowerThatFoldsCatchesUpUnderOverload"),
+                Mutant.of("leader keeps other shards behind a batch job", SOURCE, "each of their attempts times out")
+                        .patch("core/log/DeadlineCheck.java", "now - message.queuedAt", "0")
+                        .caughtByUnitTest(PEAKS + "patientCallersOfAnotherNodeLetOtherShardsIn"),
+                Mutant.of("gateway keeps other shards behind a batch job", SOURCE, "none of their attempts is sent")
+                        .patch("core/client/CommandAdmission.java", "request.essential() && holdsBack", "false")
+                        .caughtByUnitTest(PEAKS + "patientCallersBehindTheSendWindowLetOtherShardsIn"),
                 Mutant.of("admission ignores time", SOURCE, "every command is applied after its timeout")
                         .patch("core/log/DeadlineCheck.java", "if (due != null) {", "if (false) {")
                         .caughtByUnitTest(PEAKS + "aPeakOfEntityCommandsIsServed"),

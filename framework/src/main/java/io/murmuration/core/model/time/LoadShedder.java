@@ -15,6 +15,9 @@ public final class LoadShedder {
     /** And for no longer than this, so that the attempts of other shards, which last 10 s, get their turn. */
     private static final long OVERLOAD_WAIT_MAX = 4_000_000_000L;
 
+    /** How long the queue stays short after the last essential request, once one has waited too long. */
+    private static final long SHORT_QUEUE_NANOS = 60_000_000_000L;
+
     /** After this many timeouts the queue may grow again, in case that only its own refusals keep it overloaded. */
     private static final int OVERLOAD_TIMEOUTS_MAX = 12;
 
@@ -38,6 +41,8 @@ public final class LoadShedder {
     private long missedAt;
     private long overloadedUntil;
     private boolean admittedLast;
+
+    private long shortUntil = Deadline.NEVER;
 
     public LoadShedder(long electionTimeoutNanos) {
         this.unit = electionTimeoutNanos;
@@ -87,6 +92,9 @@ public final class LoadShedder {
             admittedLast = true;
             return false;
         }
+        if (wait > overloadWaitMax && staysShort(now)) {
+            return true;
+        }
         if (timeout / 2 >= missedTimeout(now)) {
             boolean late = wait > waitMax && Math.min(waited, waitedBefore) > waitMax / 2;
             if (late) {
@@ -110,6 +118,20 @@ public final class LoadShedder {
             missedAt = now;
             overloadedUntil = now + timeout;
         }
+    }
+
+    /**
+     * A request of an operator or of another shard has been in the queue for this long. Callers with long timeouts
+     * never miss theirs, and could keep each attempt of such a request waiting until it is abandoned.
+     */
+    public void essentialWaits(long nanos, long now) {
+        if (staysShort(now) || (nanos > 2 * OVERLOAD_WAIT_MAX && interval(now) > 0)) {
+            shortUntil = Deadline.after(now, SHORT_QUEUE_NANOS);
+        }
+    }
+
+    private boolean staysShort(long now) {
+        return shortUntil != Deadline.NEVER && !Deadline.due(shortUntil, now);
     }
 
     /** The timeout that this queue cannot meet, or 0 if it is not overloaded. */

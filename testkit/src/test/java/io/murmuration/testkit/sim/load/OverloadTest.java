@@ -7,6 +7,7 @@ import static io.murmuration.testkit.sim.load.OpenCallers.slowestMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.Replica;
+import io.murmuration.machine.internal.FromEntry;
 import io.murmuration.testkit.sim.load.CostlyMachine.Kind;
 import io.murmuration.testkit.sim.load.OpenCallers.Attempt;
 import io.murmuration.testkit.sim.load.OpenCallers.Ending;
@@ -15,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -268,6 +271,58 @@ final class OverloadTest {
         assertThat(cluster.leader().machine().managed().timers()).isEmpty();
         callers.finish();
         assertThat(endings(callers.attempts)).containsOnlyKeys(Ending.ANSWERED);
+    }
+
+    @Test
+    void aFollowerThatFoldsCatchesUpUnderOverload() {
+        OpenCallers callers = callers(Kind.PLAIN, Bottleneck.FOLDS, Via.LEADER);
+        BusyCluster cluster = callers.cluster;
+        SimNode follower = cluster.followers().get(0);
+        cluster.cutOff = follower;
+        callers.offer(2 * CAPACITY, 3 * SECOND);
+        cluster.cutOff = null;
+
+        List<Attempt> meanwhile = callers.offer(2 * CAPACITY, 14 * SECOND);
+
+        assertThat(cluster.leader().machine().applied().index()
+                        - follower.machine().applied().index())
+                .as("the follower's lag")
+                .isLessThan((long) (1.2 * CAPACITY));
+        List<Attempt> after = callers.offer(2 * CAPACITY, 3 * SECOND);
+        callers.finish();
+        assertThat(endings(meanwhile)).containsOnlyKeys(Ending.ANSWERED, Ending.OVERLOADED);
+        assertThat(endings(meanwhile).get(Ending.ANSWERED)).isGreaterThan((int) (0.7 * 14 * CAPACITY));
+        assertThat(endings(after).get(Ending.ANSWERED)).isGreaterThan((int) (0.9 * 3 * CAPACITY));
+    }
+
+    @Test
+    void patientCallersOfAnotherNodeLetOtherShardsIn() {
+        patientCallersLetOtherShardsIn(Via.FOLLOWER, 150);
+    }
+
+    @Test
+    void patientCallersBehindTheSendWindowLetOtherShardsIn() {
+        patientCallersLetOtherShardsIn(Via.LEADER, 5_000);
+    }
+
+    /** A batch job keeps 15 s of work waiting, which its own timeout allows. */
+    private static void patientCallersLetOtherShardsIn(Via via, int waiting) {
+        OpenCallers callers = callers(Kind.PLAIN, Bottleneck.FOLDS, via);
+        BusyCluster cluster = callers.cluster;
+        cluster.await(cluster.client(cluster.leader()).ask(new CostlyMachine.Sent(0), TIMEOUT));
+        cluster.foldNanos = 15 * SECOND / waiting;
+        callers.timeouts = List.of(Duration.ofMinutes(1));
+        callers.arrive(waiting, 0);
+        callers.offer(waiting / 15.0, SECOND);
+
+        CompletionStage<?> attempt = null;
+        for (int round = 0; round < 3; round++) {
+            attempt = cluster.client(cluster.leader())
+                    .ask(new FromEntry<>(new UUID(1, 1), 1, new CostlyMachine.Sent(0)), Duration.ofSeconds(10));
+            callers.offer(waiting / 15.0, 10 * SECOND);
+        }
+
+        assertThat(attempt).isCompleted();
     }
 
     private static long longestGapMillis(Map<Integer, Long> rounds, long now) {
