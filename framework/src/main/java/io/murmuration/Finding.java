@@ -227,7 +227,6 @@ public record Finding(Kind kind, @Nullable String about, String sentence) {
         DISK_LOW,
         /**
          * This node's data volume has only its reserve left. Without a quorum that has room, the group refuses growth.
-         * A mutable plain state may grow nevertheless.
          *
          * @since 0.5.0
          */

@@ -133,6 +133,16 @@ public sealed interface LogMessage
     /** From Machine: it is short of memory, and must be able to refuse commands from now on. */
     record RequireDryRuns() implements Local {}
 
+    /** From Machine: the estimated sizes of its state now and at its newest snapshot, each 0 if it is unknown. */
+    record StateMeasured(long bytes, long savedBytes) implements Local {
+        public static final StateMeasured NONE = new StateMeasured(0, 0);
+
+        /** The difference of two estimates leaves out their error about what a snapshot already holds. */
+        public long growthSince(long snapshotBytes) {
+            return Math.max(0, bytes - (savedBytes == 0 ? snapshotBytes : savedBytes));
+        }
+    }
+
     /**
      * From Machine: append these entries. Ignored unless this node still leads the term.
      *

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /**
@@ -33,6 +34,9 @@ public final class DiskSpace {
 
     private static final int DOWNLOAD_PAUSE_MEASUREMENTS = 36_000;
 
+    /** No state in the heap brings this much free space near the reserve, because a snapshot has at most 2 GiB. */
+    private static final long ANY_STATE_BYTES = 8L << 30;
+
     /** The parts of a data directory, each of which may have a volume of its own. */
     public enum Use {
         JOURNAL,
@@ -53,8 +57,14 @@ public final class DiskSpace {
     /** By group. It is kept here because the replica restarts. */
     private final Map<String, Postponed> postponed = new TreeMap<>();
 
+    /** The groups whose last snapshot could not be saved. */
+    private final Set<String> unsaved = new TreeSet<>();
+
+    /** What the journal may still write. Half a margin stays free for reclaiming segments, and for a start. */
+    private long overdraftBytes;
+
     private long measurements;
-    private Volume snapshots = new Volume(0, 0);
+    private volatile Volume snapshots = new Volume(0, 0);
     private final long fixedReserveBytes;
     private final Set<Claim> claims = new LinkedHashSet<>();
     private volatile StatusPart.Disk status = StatusPart.Disk.AMPLE;
@@ -144,7 +154,10 @@ public final class DiskSpace {
                     .sum();
             long refill = 0;
             switch (each.getKey()) {
-                case JOURNAL -> logBytesMax = Math.max(volume.marginBytes(), (volume.freeBytes() - needed) / 2);
+                case JOURNAL -> {
+                    logBytesMax = Math.max(volume.marginBytes(), (volume.freeBytes() - needed) / 2);
+                    overdraftBytes = volume.freeBytes() - volume.marginBytes() / 2;
+                }
                 case SNAPSHOTS -> exemptBytes = volume.marginBytes() / 4 / replicas;
                 case TABLES ->
                     refill = fixedReserveBytes == 0 ? claimed(Use.TABLES).max().orElse(0) : 0;
@@ -205,8 +218,7 @@ public final class DiskSpace {
                     isBelow(DiskLevel.EXHAUSTED, free, reserve - margin, margin) ? DiskLevel.EXHAUSTED : DiskLevel.FULL,
                     free,
                     reserve,
-                    "Unless a quorum of other members has room, commands that add data are refused, except those of"
-                            + " a mutable plain state, which can still fill the volume.");
+                    "Unless a quorum of other members has room, commands that add data are refused.");
         } else if (!postponed.isEmpty() && volume.equals(tables)) {
             return describe(DiskLevel.LOW, free, reserve, "The refill of " + postponed.keySet() + " waits for space.");
         } else if (isBelow(DiskLevel.LOW, free, reserve + reserve / 2, margin)) {
@@ -250,6 +262,39 @@ public final class DiskSpace {
     /** Whether a plain state is so small that all such states together fit into a margin. */
     boolean isExempt(long snapshotBytes) {
         return snapshotBytes <= exemptBytes;
+    }
+
+    /** A change in the size of a state that is too small to report. */
+    long negligibleBytes() {
+        return Math.max(1, exemptBytes / 16);
+    }
+
+    /** Whether the size of a state cannot matter, so that it need not be measured. */
+    boolean fitsAnyState() {
+        Volume volume = snapshots;
+        return status.level() == DiskLevel.AMPLE && (volume.totalBytes() == 0 || volume.freeBytes() > ANY_STATE_BYTES);
+    }
+
+    synchronized void snapshotFails(String group, boolean fails) {
+        if (fails) {
+            unsaved.add(group);
+        } else {
+            unsaved.remove(group);
+        }
+    }
+
+    /**
+     * Counts what a log has appended, and returns what it may still append regardless of its limit. That is nothing
+     * unless its snapshot does not fit, which only logged deletions can change.
+     */
+    long overdraftAfter(String group, long appendedBytes) {
+        if (!status.level().reaches(DiskLevel.FULL)) {
+            return 0;
+        }
+        synchronized (this) {
+            overdraftBytes -= appendedBytes;
+            return unsaved.contains(group) ? Math.max(0, overdraftBytes) : 0;
+        }
     }
 
     long snapshotNanos() {

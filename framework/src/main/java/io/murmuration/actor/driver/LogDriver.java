@@ -32,6 +32,8 @@ public final class LogDriver {
     private final EvictionShares.Part memory;
     private final LogDiskBudget.Part disk;
     private DiskSpace.@Nullable Claim unsaved;
+    private LogMessage.StateMeasured measured = LogMessage.StateMeasured.NONE;
+    private long unsavedBytes;
     private PeerNotices notices = PeerNotices.NONE;
     /** Null for a plain state. */
     private @Nullable ActivationComparisons comparisons;
@@ -78,11 +80,7 @@ public final class LogDriver {
             perform(core.shareDisk(disk.routineShare(), disk.limit(), now));
         }
         if (unsaved != null) {
-            // The entries may enlarge the next snapshot, and the one that replaces it.
-            unsaved.set(2 * core.bytesAfterSnapshot());
-            DiskSpace space = unsaved.space();
-            boolean exempt = comparisons == null && space.isExempt(core.snapshotBytes());
-            perform(core.diskIs(space.status().level(), exempt, space.snapshotNanos(), now));
+            followDisk(unsaved, now);
         }
         long share = memory.adjust(core.chargedBytes());
         if (share != EvictionShares.UNCHANGED) {
@@ -90,6 +88,18 @@ public final class LogDriver {
             memory.count(core.chargedBytes());
         }
         timer.ensure(core.wakeAt());
+    }
+
+    private void followDisk(DiskSpace.Claim claim, long now) {
+        DiskSpace space = claim.space();
+        long logged = core.bytesAfterSnapshot();
+        core.allowOverdraft(space.overdraftAfter(replica.group(), Math.max(0, logged - unsavedBytes)));
+        unsavedBytes = logged;
+        long growth = measured.growthSince(core.snapshotBytes());
+        // The entries may enlarge the next snapshot, and the one that replaces it.
+        claim.set(2 * Math.max(logged, growth));
+        boolean exempt = comparisons == null && space.isExempt(core.snapshotBytes() + growth);
+        perform(core.diskIs(space.status().level(), exempt, space.snapshotNanos(), now));
     }
 
     public StatusPart.OfLog status() {
@@ -217,6 +227,8 @@ public final class LogDriver {
             core.members().foreignNode(m.node(), m.group());
         } else if (message instanceof LogMessage.RequireDryRuns) {
             core.requireDryRuns();
+        } else if (message instanceof LogMessage.StateMeasured m) {
+            measured = m;
         } else if (message instanceof LogMessage.Notices m) {
             notices = m.notices();
         } else if (message instanceof LogMessage.HaltBelow m) {

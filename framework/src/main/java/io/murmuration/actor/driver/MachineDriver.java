@@ -63,6 +63,7 @@ public final class MachineDriver implements Port {
     private final @Nullable StateHashSchedule stateHashes;
     private final HashExchange exchange;
     private final ShrinkWatch shrinkage = new ShrinkWatch();
+    private final GrowthWatch growth;
     private DiskSpace.@Nullable Claim files;
     private boolean loggedSkipped;
     private boolean checkedRows;
@@ -104,6 +105,7 @@ public final class MachineDriver implements Port {
             Executor copying,
             @Nullable EffectRunner effects) {
         this.timer = new WakeTimer(host);
+        this.growth = new GrowthWatch(host);
         this.wake = () -> host.toMachine(new MachineMessage.Wake());
         this.results = core.appliedState().results();
         this.exchange = new HashExchange(replica, core, host, results == null ? 0 : results.sharedShape());
@@ -125,7 +127,7 @@ public final class MachineDriver implements Port {
         this.replies = new ReplySender(replica, host);
     }
 
-    /** Reserves disk space for compacting the table. Called before the first message. */
+    /** Reserves disk space for compacting the table, and for a state that grows. Called before the first message. */
     public void useDisk(DiskSpace space) {
         files = space.claim(DiskSpace.Use.TABLES, wake);
     }
@@ -177,6 +179,9 @@ public final class MachineDriver implements Port {
         }
         if (files != null && disk != null) {
             files.set(disk.diskBytes());
+        }
+        if (files != null && core.hasState()) {
+            timer.ensure(growth.step(core.appliedState(), files.space()));
         }
         if (!checkedRows && core.appliedState().managed().areRows()) {
             checkPendingValues();
@@ -323,6 +328,7 @@ public final class MachineDriver implements Port {
         } else if (message instanceof SnapshotsMessage.TakeNow) {
             return core.snapshotNow();
         } else if (message instanceof SnapshotsMessage.TakeEnded m) {
+            growth.snapshotEnded(m.ok());
             return core.snapshotEnded(m.index(), m.ok());
         } else if (message instanceof SnapshotsMessage.NeedsPause m) {
             return core.snapshotNeedsPause(m.index());
@@ -333,6 +339,7 @@ public final class MachineDriver implements Port {
             releaseScans();
             List<Effect> effects = core.restore(m.image());
             exchange.restored();
+            growth.reset();
             checkStoredValues();
             Backing disk = backing();
             if (disk != null) {
@@ -486,6 +493,7 @@ public final class MachineDriver implements Port {
 
     @Override
     public void take(Image<?> image) {
+        growth.snapshotBegins();
         host.toSnapshots(new SnapshotsMessage.Take(image, image.last()));
     }
 

@@ -143,6 +143,11 @@ final class MachineMemory implements HeapQuota {
     }
 
     @Override
+    public boolean fits(long bytes) {
+        return node.heap().fits(bytes, SPARE_PERCENT);
+    }
+
+    @Override
     public long share() {
         return pool.share();
     }

@@ -169,6 +169,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     public void stop() {
         if (nextSnapshot != null) {
             nextSnapshot.release();
+            nextSnapshot.space().snapshotFails(replica.group(), false);
         }
         claim.close();
         if (tables != null) {
@@ -296,6 +297,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         } else if (nextSnapshot != null
                 && !needsExport(bytes)
                 && !nextSnapshot.space().fitsSnapshot(bytes.size())) {
+            nextSnapshot.space().snapshotFails(replica.group(), true);
             encodingFailed(
                     request,
                     "No space left on device for its " + bytes.size()
@@ -328,14 +330,15 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
         host.toGroup(new GroupMessage.Undecodable(incomingIndex(), why));
     }
 
-    private void endSave() {
+    private void endSave(boolean failed) {
         if (nextSnapshot != null) {
             nextSnapshot.endSave();
+            nextSnapshot.space().snapshotFails(replica.group(), failed);
         }
     }
 
     public void saved(long index) {
-        endSave();
+        endSave(false);
         saving = null;
         perform(core.saved(index));
         if (core.isRepaired()) {
@@ -344,7 +347,7 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     }
 
     public void saveFailed(long index, String why) {
-        endSave();
+        endSave(true);
         if (saving != null) {
             tables().unsaved(saving);
             saving = null;

@@ -52,6 +52,14 @@ public final class HeapData {
                 : COPIES * table.rowBytes() + ROW_OVERHEAD * table.heapCells();
     }
 
+    /** Roughly what the rows, timers and effects in the heap add to a snapshot. */
+    public static long storedBytes(AppliedState<?> state) {
+        RowTable table = state.table();
+        ManagedTables managed = state.managed();
+        return (table == null || table.backing() != null ? 0 : table.rowBytes())
+                + (managed.timers instanceof HeapTimers timers ? timers.bytes() + managed.effects.bytes() : 0);
+    }
+
     /** Whether the state's timers, effects and keys are in the heap. */
     public static boolean holdsItems(AppliedState<?> state) {
         RowTable table = state.table();

@@ -27,6 +27,11 @@ public interface HeapQuota {
         return false;
     }
 
+    /** Whether the heap itself has room for so many more bytes. Any thread may call this. */
+    default boolean fits(long bytes) {
+        return true;
+    }
+
     /** The node's limit, divided equally among its replicas. */
     default long share() {
         return Long.MAX_VALUE;

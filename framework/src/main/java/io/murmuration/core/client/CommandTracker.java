@@ -58,6 +58,9 @@ final class CommandTracker {
     /** The leader's overload refusals since its last reply. */
     private int overloads;
 
+    /** Whether the last refusal as overloaded was for disk space. */
+    private boolean diskFull;
+
     CommandTracker(ClientSettings settings, LeaderSearch search, RandomGenerator random) {
         this.settings = settings;
         this.search = search;
@@ -317,6 +320,7 @@ final class CommandTracker {
         }
         if (refused.refusal() == ClientRpc.Refusal.OVERLOADED) {
             search.overloaded(from);
+            diskFull = refused.lacksDiskSpace();
             backoffUntil = now + Math.min(2 * settings.tNanos(), (settings.tNanos() / 5) << overloads);
             overloads = Math.min(overloads + 1, 5);
         } else {
@@ -398,7 +402,9 @@ final class CommandTracker {
         }
         if (command.refusal == ClientRpc.Refusal.OVERLOADED || backoffUntil != Deadline.NEVER) {
             Duration after = settings.retryAfter(overloads);
-            String sentence = ErrorMessages.leaderOverloaded(group, request, search, now, after);
+            String sentence = diskFull
+                    ? ErrorMessages.noDiskSpace(group, search)
+                    : ErrorMessages.leaderOverloaded(group, request, search, now, after);
             return new Effect.Fail(request.number(), Failure.OVERLOADED, sentence, after);
         }
         if (command.sessionEnded != null && search.known()) {

@@ -70,6 +70,11 @@ final class ErrorMessages {
                 why == null ? "none" : why);
     }
 
+    static String noDiskSpace(String group, LeaderSearch search) {
+        return "The command was not applied, because group " + group + " has no disk space for its log (last refusal: "
+                + refusal(search) + "). Free or enlarge the data volumes of the members that report DISK_FULL.";
+    }
+
     static String leaderOverloaded(String group, Request request, LeaderSearch search, long now, Duration after) {
         return String.format(
                 Locale.ROOT,

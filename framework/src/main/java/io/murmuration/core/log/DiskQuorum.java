@@ -2,6 +2,7 @@ package io.murmuration.core.log;
 
 import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.DiskShortage;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.Peer;
 import io.murmuration.core.model.Quorum;
 import io.murmuration.core.model.time.Deadline;
@@ -47,7 +48,21 @@ final class DiskQuorum {
         }
         return new DiskShortage(
                 hasQuorumBelow(DiskLevel.EXHAUSTED, now) ? DiskLevel.FULL : DiskLevel.EXHAUSTED,
-                votersAt(DiskLevel.FULL).stream().map(Peer::node).toList());
+                votersAt(DiskLevel.FULL).stream().map(Peer::node).toList(),
+                state.limits().overdraws(0));
+    }
+
+    /** Whether a full log accepts these bytes nevertheless. Only a dry run can tell a deletion from growth. */
+    boolean overdraws(long added, long now) {
+        return state.limits().overdraws(added)
+                && state.members().featureLevel() >= FeatureLevel.MANAGED_STATE
+                && shortage(now).limitsGrowth();
+    }
+
+    /** Whether a log that refuses these bytes does so for lack of disk space. */
+    boolean explainsRefusal(long added, long now) {
+        return (state.disk().level().reaches(DiskLevel.FULL) || shortage(now).limitsGrowth())
+                && state.limits().usage(added).isExceeded();
     }
 
     List<Peer> votersAt(DiskLevel level) {

@@ -183,7 +183,7 @@ final class Leader {
         if (early || overloaded(Proposals.size(message), at)) {
             List<Long> sequences = new ArrayList<>(message.proposals().size());
             message.proposals().forEach(proposal -> sequences.add(proposal.sequence()));
-            refuse(node, new Refused(message.gatewayId(), message.batch(), sequences, Refusal.OVERLOADED, own(), true));
+            refuse(node, overload(message.gatewayId(), message.batch(), sequences, Proposals.size(message), at));
             return;
         }
         beforeFirstCommand &= message.proposals().isEmpty();
@@ -298,7 +298,7 @@ final class Leader {
 
     void open(String node, Open message, Moment at) {
         if (overloaded(Proposals.OPEN_BYTES, at)) {
-            refuse(node, new Refused(message.gatewayId(), message.batch(), List.of(), Refusal.OVERLOADED, own(), true));
+            refuse(node, overload(message.gatewayId(), message.batch(), List.of(), Proposals.OPEN_BYTES, at));
             return;
         }
         proposals.add(node, message, at);
@@ -775,7 +775,13 @@ final class Leader {
             askAt = now + ASK_TIMEOUTS * state.settings().timeoutNanos();
             state.emit(new Effect.TakeSnapshot());
         }
-        return full;
+        return full && !disks.overdraws(added, now);
+    }
+
+    private Refused overload(UUID gatewayId, long batch, List<Long> sequences, long size, Moment at) {
+        return disks.explainsRefusal(proposals.queueBytes() + size, at.nanos())
+                ? Refused.forDiskSpace(gatewayId, batch, sequences)
+                : new Refused(gatewayId, batch, sequences, Refusal.OVERLOADED, own(), true);
     }
 
     private void refuse(String node, Refused refused) {

@@ -32,6 +32,7 @@ final class LogLimits {
     private boolean strict;
     private long diskShare = Long.MAX_VALUE;
     private long diskBytesMax = Long.MAX_VALUE;
+    private long overdraftBytes;
 
     LogLimits(LogState state) {
         this.state = state;
@@ -46,6 +47,17 @@ final class LogLimits {
     void shareDisk(long routineShare, long bytesMax) {
         diskShare = routineShare;
         diskBytesMax = bytesMax;
+    }
+
+    void allowOverdraft(long bytes) {
+        overdraftBytes = bytes;
+    }
+
+    /** Whether these bytes exceed only the disk limit, and may do so. */
+    boolean overdraws(long added) {
+        return added < overdraftBytes
+                && usage(added).isExceeded()
+                && !usage(added, Long.MAX_VALUE).isExceeded();
     }
 
     /** Whether the node's logs hold so much that each has been given a share. */
@@ -141,6 +153,10 @@ final class LogLimits {
 
     /** The limit that a leader is closest to with this many more bytes. It refuses proposals that would exceed it. */
     LogView.Usage usage(long added) {
+        return usage(added, diskBytesMax);
+    }
+
+    private LogView.Usage usage(long added, long diskLimit) {
         LogTail tail = state.tail();
         long snapshot = Math.min(state.prefix().index(), state.applied());
         long settled = Math.min(
@@ -153,7 +169,7 @@ final class LogLimits {
                                 + added,
                         waitingBytesMax(),
                         heapLimit()))
-                .orFuller(new LogView.Usage(tail.bytesAfter(snapshot) + added, diskBytesMax, LogView.Limit.DISK))
+                .orFuller(new LogView.Usage(tail.bytesAfter(snapshot) + added, diskLimit, LogView.Limit.DISK))
                 .orFuller(new LogView.Usage(tail.indexBytesAfter(snapshot), indexBytesMax(), heapLimit()));
     }
 
@@ -169,7 +185,7 @@ final class LogLimits {
         long held = mayOutgrowHeap() ? unapplied : tail.bytes();
         return (exempt || held + added <= 2 * state.settings().logBytesMax())
                 && tail.bytesAfter(state.durability().durable()) <= waitingBytesMax()
-                && (tail.bytes() - unapplied) / 2 <= diskBytesMax
+                && ((tail.bytes() - unapplied) / 2 <= diskBytesMax || added < overdraftBytes)
                 && tail.indexBytesAfter(0) <= bytesMax();
     }
 

@@ -367,6 +367,11 @@ public final class ReplicatedLog {
         return state.takeEffects();
     }
 
+    /** Sets how much the log may still append beyond its disk limit, so that deletions can make a snapshot fit. */
+    public void allowOverdraft(long bytes) {
+        state.limits().allowOverdraft(bytes);
+    }
+
     /** {@return the size of the newest durable snapshot as it is sent, or 0} */
     public long snapshotBytes() {
         Held held = state.prefix().held();

@@ -88,6 +88,16 @@ public sealed interface ClientRpc extends Rpc {
             sequences = List.copyOf(sequences);
         }
 
+        /** The log has no disk space. An empty name marks that, because no Gateway follows this hint. */
+        public static Refused forDiskSpace(UUID gatewayId, long batch, List<Long> sequences) {
+            return new Refused(gatewayId, batch, sequences, Refusal.OVERLOADED, "", true);
+        }
+
+        /** {@return whether this comes from {@link #forDiskSpace}} */
+        public boolean lacksDiskSpace() {
+            return refusal == Refusal.OVERLOADED && "".equals(leader);
+        }
+
         /** Asks for the {@link Deadlines} of queued commands. It names no message, so an older Gateway ignores it. */
         public static Refused askingForDeadlines(UUID gatewayId, List<Long> sequences) {
             return new Refused(gatewayId, 0, sequences, Refusal.OVERLOADED, null, false);

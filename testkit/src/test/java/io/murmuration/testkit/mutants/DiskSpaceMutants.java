@@ -29,6 +29,21 @@ final class DiskSpaceMutants {
                 Mutant.of("disk reserve leaves the logs their size", SOURCE, "refused commands take the reserve")
                         .patch("actor/driver/DiskSpace.java", "return logBytesMax;", "return Long.MAX_VALUE;")
                         .caughtByUnitTest(VOLUME + "growthIsRefusedInTimeAndResumesAfterDeletions"),
+                Mutant.of(
+                                "disk reserve exempts a state without a snapshot",
+                                SOURCE,
+                                "a plain state grows on a full volume")
+                        .patch("actor/driver/LogDriver.java", "core.snapshotBytes() + growth", "core.snapshotBytes()")
+                        .caughtByUnitTest(VOLUME + "aPlainStateWithoutASnapshotMayOnlyShrinkOnAFullVolume"),
+                Mutant.of("disk reserve goes by the log alone", SOURCE, "a plain state outgrows the volume")
+                        .patch("actor/driver/LogDriver.java", "Math.max(logged, growth)", "logged")
+                        .caughtByUnitTest(VOLUME + "aPlainStateThatOutgrowsItsLogCountsTowardTheReserve"),
+                Mutant.of("disk reserve keeps followers to their limit", SOURCE, "no deletion commits")
+                        .patch("core/log/LogLimits.java", "|| added < overdraftBytes", "")
+                        .caughtByUnitTest(VOLUME + "deletionsPassAFullLogUntilTheSnapshotFits"),
+                Mutant.of("disk reserve keeps the leader to its limit", SOURCE, "deletions are refused")
+                        .patch("core/log/Leader.java", "&& !disks.overdraws(added, now)", "")
+                        .caughtByUnitTest(VOLUME + "deletionsPassAFullLogUntilTheSnapshotFits"),
                 Mutant.of("disk reserve takes no snapshot", SOURCE, "deleted data keeps its space")
                         .patch("core/log/DiskPressure.java", "state.emit(new Effect.TakeSnapshot());", "")
                         .caughtByUnitTest(VOLUME + "oneDeletionInAnIdleGroupFreesItsSpace"),

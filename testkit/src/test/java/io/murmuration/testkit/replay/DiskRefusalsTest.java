@@ -112,6 +112,37 @@ final class DiskRefusalsTest {
     }
 
     @Test
+    void aMutableStateThatIsUsuallyTooLargeToCopyMayOnlyShrink() {
+        lead(FeatureLevel.LATEST, Trait.MUTABLE, Trait.DEFAULTS);
+        leader.fillHeap(0);
+        leader.run("a", "note *20000");
+        leader.elect();
+        assertThat(passes("a", "add 1")).isTrue();
+        assertThat(leader.warnings()).anyMatch(line -> line.contains("cannot be copied"));
+
+        leader.disk = DiskLevel.FULL;
+        for (int round = 0; round < 2; round++) {
+            assertThat(passes("a", "add 1")).isFalse();
+            assertThat(passes("a", "note -")).isTrue();
+        }
+        assertThat(((Programs.Pile) leader.replica.state()).amounts()).hasSize(20_000);
+        leader.disk = DiskLevel.AMPLE;
+        assertThat(passes("a", "add 1")).isTrue();
+    }
+
+    @Test
+    void aFullLogKeepsItsRoomForCommandsThatShrinkTheData() {
+        lead(FeatureLevel.LATEST, Trait.MUTABLE);
+        leader.run("a", "add 1");
+        String large = "reply " + "x".repeat(1_000);
+        leader.disk = DiskLevel.FULL;
+        assertThat(passes("a", large)).isTrue();
+        leader.logFull = true;
+        assertThat(passes("a", large)).isFalse();
+        assertThat(passes("a", "note -, " + large)).isTrue();
+    }
+
+    @Test
     void noTimerWaitsAtALevelThatCannotResumeIt() {
         lead(FeatureLevel.CHECKED_REPLAY, Trait.ENTITIES);
         leader.run("a", "timer t 100 > add 1, note more");

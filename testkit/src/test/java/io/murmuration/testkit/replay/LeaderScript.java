@@ -67,6 +67,7 @@ final class LeaderScript {
 
     VoterTypes voters = VoterTypes.EQUAL;
     DiskLevel disk = DiskLevel.AMPLE;
+    boolean logFull;
 
     long session;
     long sequence;
@@ -274,8 +275,8 @@ final class LeaderScript {
                 .mapToObj(at -> entry(at, queue.get(at)))
                 .toList();
         replica.dryRun = null;
-        replica.tell(new MachineMessage.RunDry(
-                new DryRun(log.entries.size(), batch, continues, true, voters, new DiskShortage(disk, List.of("n1")))));
+        replica.tell(new MachineMessage.RunDry(new DryRun(
+                log.entries.size(), batch, continues, true, voters, new DiskShortage(disk, List.of("n1"), logFull))));
         continues = true;
         DryRun.Result result = replica.dryRun;
         if (result.first() != null) {

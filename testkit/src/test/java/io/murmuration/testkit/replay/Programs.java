@@ -63,7 +63,7 @@ final class Programs {
         }
     }
 
-    /** A state that folds modify. */
+    /** A state that folds modify. The note {@code -} shrinks it. */
     record Pile(List<Long> amounts) implements Value<Pile> {
         @Override
         public long value() {
@@ -72,6 +72,10 @@ final class Programs {
 
         @Override
         public Pile plus(long amount, String text) {
+            if (text.equals("-")) {
+                amounts.remove(0);
+                return this;
+            }
             amounts.add(amount);
             amounts.addAll(Collections.nCopies(text.length(), 0L));
             return this;

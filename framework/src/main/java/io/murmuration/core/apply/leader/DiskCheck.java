@@ -4,6 +4,7 @@ import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.StateSize;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.DiskShortage;
@@ -31,8 +32,20 @@ public final class DiskCheck {
     /** What a deletion may write beyond what it frees, such as the entity of a deleted row. */
     private static final long REWRITE_BYTES_MAX = 4 << 10;
 
+    /** About what a refusal takes in the log, so refusing a smaller command saves nothing. */
+    private static final long REFUSAL_BYTES = 512;
+
+    /** A placement map must stay writable, so that shards can move off a full node. */
+    private static final String PLACEMENT = "io.murmuration.sharding.placement.";
+
     private final AppliedState<?> state;
     private DiskShortage shortage = DiskShortage.NONE;
+    private long bytesBefore;
+
+    /** The plain state that the last fold has returned, if it was measured. */
+    private @Nullable Object measured;
+
+    private long measuredBytes;
 
     /** The state is the speculative one, before each change. */
     DiskCheck(AppliedState<?> state) {
@@ -49,6 +62,23 @@ public final class DiskCheck {
 
     String remedy() {
         return "Delete data, or free or enlarge the data volume of " + String.join(", ", shortage.nodes()) + ".";
+    }
+
+    /** Measures a plain state, which the fold may modify in place. */
+    @SuppressWarnings("ReferenceEquality") // no fold has run since that object was measured
+    void beforeFold() {
+        if (isShort()) {
+            bytesBefore = state.state() == measured ? measuredBytes : sizeOf(state.state());
+        }
+        measured = null;
+    }
+
+    private long sizeOf(@Nullable Object plain) {
+        return plain == null
+                        || state.blueprint().machine().options().entities()
+                        || plain.getClass().getName().startsWith(PLACEMENT)
+                ? 0
+                : StateSize.of(plain).bytes();
     }
 
     @Nullable
@@ -73,7 +103,8 @@ public final class DiskCheck {
         // Work may leave a timer in its own place, even a somewhat larger one.
         long allowance = hasCaller || values > 0 ? 0 : 2L * change.command().size();
         long growth = values + timerGrowth(change);
-        if (growth > allowance) {
+        boolean crowdsLog = hasCaller && shortage.logFull() && change.command().size() > REFUSAL_BYTES;
+        if (growth > allowance || (crowdsLog && growth == 0)) {
             return true;
         }
         // These leave by themselves, so they too may use the reserve.
@@ -93,9 +124,12 @@ public final class DiskCheck {
 
     /** Leaves out indices and the framework's bookkeeping, which a deletion may enlarge. */
     private long valueGrowth(Change change) {
-        return change.fold().table() == null
-                ? StateGrowth.between(state.state(), change.state())
-                : change.valueEdits().mapToLong(DiskCheck::growthOf).sum();
+        if (change.fold().table() != null) {
+            return change.valueEdits().mapToLong(DiskCheck::growthOf).sum();
+        }
+        measured = change.state();
+        measuredBytes = sizeOf(measured);
+        return measuredBytes - bytesBefore;
     }
 
     private static long growthOf(RowTable.Edit edit) {

@@ -5,6 +5,7 @@ import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.model.Codec;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A copy of a Machine's replicated state for dry runs. It shares nothing mutable with the original. */
@@ -22,7 +23,7 @@ public final class DryRunCopy {
     }
 
     /** May be slow, and may run on any thread while folding is paused. A mutable state must fit {@code bytesMax}. */
-    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image, long bytesMax) {
+    static <S> DryRunCopy of(Blueprint<S> blueprint, Image<?> image, ToLongFunction<Object> bytesMax) {
         return completing(image.state(), blueprint.codec(), bytesMax, () -> {
             AppliedState<S> copy = new AppliedState<>(
                     blueprint.forDryRuns(), image.members(), blueprint.machine().initial());
@@ -32,7 +33,8 @@ public final class DryRunCopy {
     }
 
     /** Like {@link #of}, for a copy that lacks only the application's state. Takes no time for its timers and keys. */
-    static DryRunCopy completing(Object original, Codec codec, long bytesMax, Supplier<AppliedState<?>> rest) {
+    static DryRunCopy completing(
+            Object original, Codec codec, ToLongFunction<Object> bytesMax, Supplier<AppliedState<?>> rest) {
         try {
             boolean mutable = !codec.isImmutable(original);
             AppliedState<?> copy = rest.get();
@@ -40,7 +42,10 @@ public final class DryRunCopy {
                 // Only a wrapper can be mutable, and the Evaluator copies that for each fold.
                 copy.replaceState(original);
             } else {
-                copy.replaceState(mutable ? codec.decodeState(codec.encodeState(original, bytesMax)) : original);
+                copy.replaceState(
+                        mutable
+                                ? codec.decodeState(codec.encodeState(original, bytesMax.applyAsLong(original)))
+                                : original);
             }
             return new DryRunCopy(copy, mutable, null);
         } catch (Exception | StackOverflowError | AssertionError | LinkageError failure) {

@@ -7,6 +7,7 @@ import io.murmuration.core.apply.HeapQuota;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.StateSize;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.DryRun;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,9 @@ final class DryRuns {
 
     /** Whether the last attempt to copy the state has failed, so that entries are logged unchecked. */
     private boolean uncopyable;
+
+    /** Whether only a shortage of disk space justifies copying a large mutable state. */
+    private boolean copiesForDisk;
 
     /** A copy whose application state an aborted fold may have modified. The rest of it is intact. */
     private @Nullable AppliedState<?> tainted;
@@ -176,6 +181,7 @@ final class DryRuns {
         if (copy != null && copy.needsFreshCopy()) {
             dropCopy();
         }
+        followDisk(next);
         if (copy != null || uncopyable) {
             if (!hasRoom()) {
                 return;
@@ -189,8 +195,18 @@ final class DryRuns {
         }
     }
 
+    /** The limit of a copy changes when a shortage begins or ends. */
+    private void followDisk(DryRun next) {
+        boolean needed =
+                next.disk().limitsGrowth() && !blueprint.machine().options().needsDryRun();
+        if (needed != copiesForDisk && (needed ? uncopyable : copy != null && copy.mutable)) {
+            dropCopy();
+        }
+        copiesForDisk = needed;
+    }
+
     private Supplier<DryRunCopy> job() {
-        long bytesMax = copyBytesMax();
+        ToLongFunction<Object> bytesMax = copyBytesMax();
         AppliedState<?> rest = tainted;
         tainted = null;
         if (rest != null
@@ -204,10 +220,14 @@ final class DryRuns {
     }
 
     /** Dry runs that only protect the heap must not fill it. A decoded state takes many times its encoded size. */
-    private long copyBytesMax() {
-        return blueprint.machine().options().needsDryRun()
+    private ToLongFunction<Object> copyBytesMax() {
+        long usual = blueprint.machine().options().needsDryRun()
                 ? Long.MAX_VALUE
                 : Math.max(COPY_BYTES_MIN, Math.min(COPY_BYTES_MAX, room.share() / 128));
+        HeapQuota heap = room;
+        return copiesForDisk
+                ? state -> heap.fits(StateSize.of(state).copyBytes()) ? Long.MAX_VALUE : usual
+                : state -> usual;
     }
 
     private DryRun.Result run(DryRun next, SpeculativeState speculative, long keyBytesMax) {

@@ -152,6 +152,7 @@ final class SpeculativeState {
         if (refusal != null) {
             return refusal;
         }
+        disk.beforeFold();
         Change change = state.evaluator().evaluate(next);
         refusal = admission.check(next, change);
         refusal = refusal == null ? releases.check(next, change) : refusal;

@@ -54,6 +54,11 @@ public final class TableProfile {
         diskShare = 1;
     }
 
+    /** Makes every later process keep its tables in the heap. */
+    public void alwaysInHeap() {
+        diskShare = 0;
+    }
+
     /** Limits the multiplier of the callers if each command may create an entity, because snapshots check them all. */
     public int crowd(int drawn) {
         return EntityState.in(initial) == null || hasFewEntities() ? drawn : Math.min(drawn, 2);

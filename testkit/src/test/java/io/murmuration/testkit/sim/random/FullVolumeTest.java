@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,18 +49,32 @@ final class FullVolumeTest {
                     (doc, put, meta) -> put.bytes() == 0 ? Applied.of(doc).delete() : Applied.of(new Doc(put.bytes())))
             .build();
 
+    /** Its folds add far more than their commands hold. */
+    private static final StateMachine<Map<String, String>> PLAIN = StateMachine.startingFrom(Map.<String, String>of())
+            .on(Put.class, (docs, put, meta) -> {
+                Map<String, String> next = new HashMap<>(docs);
+                next.compute(put.key(), (key, old) -> put.bytes() == 0 ? null : "x".repeat(put.bytes()));
+                return Applied.of(Map.copyOf(next));
+            })
+            .covering(Put.class);
+
     private final List<String> stored = new ArrayList<>();
     private final Set<DiskLevel> levels = EnumSet.noneOf(DiskLevel.class);
     private Simulation simulation;
     private RunningGroup group;
     private Put next;
+    private boolean inHeap;
     private int keys;
     private long seed;
     private long leastFree = Long.MAX_VALUE;
 
     private void start(long seed) {
+        start(seed, DOCS, DOC_BYTES / 2);
+    }
+
+    private void start(long seed, StateMachine<?> machine, int commandBytes) {
         this.seed = seed;
-        SimGroup named = SimGroup.of(List.of("n1", "n2", "n3"), DOCS, Duration.ofNanos(T), List.of());
+        SimGroup named = SimGroup.of(List.of("n1", "n2", "n3"), machine, Duration.ofNanos(T), List.of());
         SimApplication application =
                 new SimApplication((random, caller) -> next, (random, command) -> "key" + keys++, Map.of(), true);
         simulation = new Simulation(named, 1, Set.of(), 1, application, seed, new Trace(null));
@@ -68,7 +83,10 @@ final class FullVolumeTest {
             // With little heap, every change causes a snapshot.
             simulation.tables().calm();
         }
-        named.codec().weigh(DOC_BYTES / 2);
+        if (inHeap) {
+            simulation.tables().alwaysInHeap();
+        }
+        named.codec().weigh(commandBytes);
         for (SimNode node : group.nodes()) {
             volume(node).resize(VOLUME_BYTES);
             node.host().start();
@@ -173,6 +191,72 @@ final class FullVolumeTest {
         for (long seed = 16; seed < 16 + Integer.getInteger("volume.seeds", 2); seed++) {
             new FullVolumeTest().fillAndDelete(seed, 5);
         }
+    }
+
+    @Test
+    void aPlainStateWithoutASnapshotMayOnlyShrinkOnAFullVolume() {
+        start(RARE_SNAPSHOTS, PLAIN, 0);
+        while (stored.size() < 5) {
+            assertThat(add()).isTrue();
+        }
+        leaveOnAll(VOLUME_BYTES / 20);
+        assertThat(add()).isFalse();
+        delete(5);
+    }
+
+    @Test
+    void aPlainStateThatOutgrowsItsLogCountsTowardTheReserve() {
+        start(RARE_SNAPSHOTS, PLAIN, 0);
+        assertThat(ask(new Put("large", VOLUME_BYTES / 2))).isTrue();
+        pass(2 * T);
+        assertThat(group.nodes())
+                .allMatch(node -> volume(node).space().status().level().reaches(DiskLevel.FULL));
+        assertThat(add()).isFalse();
+        assertThat(ask(new Put("large", 0))).isTrue();
+        pass(2 * T);
+        assertThat(add()).isTrue();
+    }
+
+    @Test
+    void deletionsPassAFullLogUntilTheSnapshotFits() {
+        fillLogsAndLeave(VOLUME_BYTES / 12);
+        assertThat(add()).isFalse();
+        delete(stored.size());
+        pass(15 * T);
+        assertThat(add()).isTrue();
+        assertThat(leastFree).isPositive();
+    }
+
+    @Test
+    void aLogWithoutRoomForADeletionNamesTheDisk() {
+        fillLogsAndLeave(VOLUME_BYTES / 40);
+        List<SimCall> history = group.clients().history();
+        next = new Put(stored.get(0), 0);
+        group.clients().lastCommands(List.of(leader()));
+        SimCall deletion = history.get(history.size() - 1);
+        for (int step = 0; step < 200 && deletion.failure == null; step++) {
+            pass(T);
+        }
+        assertThat(deletion.failure).hasMessageContaining("no disk space for its log");
+        assertThat(leastFree).isPositive();
+    }
+
+    /** Other files arrive when the logs hold more than even a follower may keep on a full volume. */
+    private void fillLogsAndLeave(long freeBytes) {
+        inHeap = true;
+        start(RARE_SNAPSHOTS, DOCS, 0);
+        group.nodes().forEach(node -> volume(node).resize(64L * VOLUME_BYTES));
+        pass(2 * T);
+        while (stored.size() < 20) {
+            assertThat(add()).isTrue();
+        }
+        group.nodes().forEach(node -> volume(node).resize(VOLUME_BYTES));
+        leaveOnAll(freeBytes);
+    }
+
+    private void leaveOnAll(long freeBytes) {
+        group.nodes().forEach(node -> volume(node).leave(freeBytes));
+        pass(3 * T);
     }
 
     @Test
