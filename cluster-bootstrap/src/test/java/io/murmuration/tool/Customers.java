@@ -18,6 +18,11 @@ public interface Customers<E> {
     /** Counts the entities of a page. */
     Query<Long> page(String from, int limit);
 
+    Query<E> find(String key);
+
+    /** Returns the first entity of a page. */
+    Query<E> firstFrom(String key);
+
     static Customers<?> release(boolean strict) throws ReflectiveOperationException {
         ClassLoader own = new ClassLoader(strict ? "strict" : "lenient", Customers.class.getClassLoader()) {
             @Override

@@ -23,6 +23,10 @@ public final class CustomersRelease implements Customers<CustomersRelease.Custom
 
     record Visits(String key) implements Query<Long> {}
 
+    record Find(String key) implements Query<Customer> {}
+
+    record First(String from) implements Query<Customer> {}
+
     record Browse(String from, int limit) implements Query<Long> {}
 
     @Override
@@ -37,7 +41,22 @@ public final class CustomersRelease implements Customers<CustomersRelease.Custom
                         Browse.class,
                         query -> new KeyRange(query.from(), Optional.empty(), query.limit()),
                         (page, query) -> (long) page.entries().size())
+                .answering(Find.class, Find::key, (customer, query) -> customer)
+                .paging(
+                        First.class,
+                        query -> new KeyRange(query.from(), Optional.empty(), 1),
+                        (page, query) -> page.entries().get(0).entity())
                 .build();
+    }
+
+    @Override
+    public Query<Customer> find(String key) {
+        return new Find(key);
+    }
+
+    @Override
+    public Query<Customer> firstFrom(String key) {
+        return new First(key);
     }
 
     @Override

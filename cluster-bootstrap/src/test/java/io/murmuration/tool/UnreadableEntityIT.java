@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
+import io.murmuration.NotAppliedException;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.machine.Query;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
 import java.nio.file.Path;
@@ -89,6 +91,15 @@ final class UnreadableEntityIT {
             var grown = client.await(strict.page("a", 9), count -> count == 5, LONG);
             result(host.visit("e", "@"));
             assertThat(result(grown)).isEqualTo(5);
+
+            for (Query<?> holdsTheEntity : List.<Query<?>>of(strict.find("c"), strict.firstFrom("c"))) {
+                assertThat(client.query(holdsTheEntity, LONG))
+                        .as("%s", holdsTheEntity)
+                        .failsWithin(LONG)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(NotAppliedException.QueryFailed.class)
+                        .withMessageContaining("deploy it here too");
+            }
         }
     }
 

@@ -120,21 +120,19 @@ final class PageRead<R> {
         result.complete(PageRequests.answer(service.definition().machine(), query, new Page<>(entries, next)));
     }
 
-    @SuppressWarnings("unchecked") // the shard has run the function of this query
     private void answerOnItsShard(PageMerge.Row row, Optional<String> next) {
         ValueCodec codec = service.codecs().apply(row.shard());
         ask(row.shard(), new AnswerOne(codec.encode(query), row.key(), next), failure -> failure, answered -> {
             synchronized (this) {
                 parts.add(new Part(row.shard(), ReadRows.only(source(), row.key()), answered.checksum()));
             }
-            result.complete((R) codec.decode(answered.answer()));
+            complete(row.shard(), answered.answer());
         });
     }
 
     /**
      * In a rollout, a shard without an old voter writes the new form. Its release also reads the other shards' rows.
      */
-    @SuppressWarnings("unchecked") // the shard has run the function of this query
     private void answerWhereItIsStored(
             PageMerge.Row row, RuntimeException undecodable, List<PageMerge.Row> rows, Optional<String> next) {
         ValueCodec codec = service.codecs().apply(row.shard());
@@ -159,13 +157,21 @@ final class PageRead<R> {
                                 || failure instanceof NotAppliedException.TooLarge
                         ? naming.apply(failure)
                         : failure,
-                answered -> {
-                    try {
-                        result.complete((R) codec.decode(answered.answer()));
-                    } catch (RuntimeException holdsTheEntity) {
-                        result.completeExceptionally(naming.apply(holdsTheEntity));
-                    }
-                });
+                answered -> complete(row.shard(), answered.answer()));
+    }
+
+    /** An answer that this release cannot decode fails as that of any other query does. */
+    @SuppressWarnings("unchecked") // the shard has run the function of this query
+    private void complete(int shard, byte[] answer) {
+        ValueCodec codec = service.codecs().apply(shard);
+        try {
+            result.complete((R) codec.decode(answer));
+        } catch (RuntimeException undecodable) {
+            result.completeExceptionally(new NotAppliedException.QueryFailed("The reply to a query of group "
+                    + service.definition().groupName(shard)
+                    + " cannot be decoded on this node; if the members run a later version of the application,"
+                    + " deploy it here too: " + undecodable));
+        }
     }
 
     private <T> void ask(int shard, Query<T> request, UnaryOperator<Throwable> explain, Consumer<T> then) {
