@@ -424,7 +424,7 @@ tests:
           - exp_labels: {job: murmuration, instance: n1, node: n1, kind: incompatible_release, severity: critical}
             exp_annotations:
               summary: "The release on n1 cannot use the stored data of 1 groups."
-              description: "Stop the rollout, run murmuration explain on this node, and roll it back."
+              description: "Restart no other node. Run murmuration explain on this one, and deploy the release that it asks for."
       - {alertname: MurmurationIncompatibleRelease, eval_time: 8m, exp_alerts: []}
       - {alertname: MurmurationIndexUnusable, eval_time: 0m, exp_alerts: []}
       - alertname: MurmurationIndexUnusable

@@ -330,7 +330,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The release on {{ $labels.instance }} cannot use the stored data of {{ $value }} groups."
-          description: "Stop the rollout, run murmuration explain on this node, and roll it back."
+          description: "Restart no other node. Run murmuration explain on this one, and deploy the release that it asks for."
 
       - alert: MurmurationIndexUnusable
         expr: max_over_time(murmuration_replicas_with_finding{kind=~"index_invalid|index_blocked"}[2m]) > 0

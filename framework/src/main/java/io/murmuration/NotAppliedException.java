@@ -73,7 +73,7 @@ public abstract sealed class NotAppliedException extends MurmurationException {
      *   <li>A quorum is unreachable, or an election is in progress.
      *   <li>The command never left this node, because the leader had not answered earlier commands.
      *   <li>The leader confirmed a read, but the read still timed out, for example behind a slow read function or fold.
-     *   <li>The deployed release cannot use the stored data, which only a rollback or a corrected release ends.
+     *   <li>The deployed release cannot use the stored data, which only the deployment of another release ends.
      * </ul>
      */
     public static final class NoLeader extends NotAppliedException {

@@ -299,7 +299,7 @@ final class IncompatibleReleaseIT {
         CompletionStage<?> added = first.admin().members().add(List.of("n4"), Duration.ofSeconds(8));
         assertNotReady(joining, "table used");
         assertThat(added).failsWithin(LONG);
-        assertThat(nodes.run(ALL + ",n4", "ok-to-stop n2").exits(1).out()).contains("First roll n4 back");
+        assertThat(nodes.run(ALL + ",n4", "ok-to-stop n2").exits(1).out()).contains("First follow its remedy on n4");
         result(Murmuration.get(running.get("n4").system()).stop(GROUP));
 
         NAMES.forEach(name -> assertNotReady(deploy(name, shop("redeemed", false)), "table used"));
@@ -337,7 +337,7 @@ final class IncompatibleReleaseIT {
         assertThat(result(third.query(new Count("ann"), LONG)))
                 .as("from the other nodes")
                 .isOne();
-        assertThat(nodes.run(ALL, "ok-to-stop n2").exits(1).out()).contains("First roll n3 back");
+        assertThat(nodes.run(ALL, "ok-to-stop n2").exits(1).out()).contains("First follow its remedy on n3");
 
         restart("n2", "redeemed");
         restart("n1", "redeemed");

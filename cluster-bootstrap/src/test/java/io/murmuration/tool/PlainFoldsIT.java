@@ -82,7 +82,7 @@ final class PlainFoldsIT {
             assertThat(result(third.query(new Balance(keyOf(1)), LONG)))
                     .as("from another member")
                     .isEqualTo(100);
-            assertThat(nodes.run(ALL, "ok-to-stop n2").exits(1).out()).contains("First roll n3 back");
+            assertThat(nodes.run(ALL, "ok-to-stop n2").exits(1).out()).contains("First follow its remedy on n3");
 
             redeploy(nodes, 0);
             nodes.run(ALL, "explain --wait").exits(0);

@@ -123,7 +123,7 @@ public final class StopRule {
                 other.entities().incompatible().get(0),
                 Reason.INCOMPATIBLE_RELEASE,
                 "The release on " + other.node() + " cannot use the stored data; \"murmuration explain\" says why."
-                        + " First roll " + other.node() + " back, or deploy a release on it that can.");
+                        + " First follow its remedy on " + other.node() + ".");
     }
 
     /** Whether the other node cannot stop before one of this node's replicas is back, which may need a restart. */

@@ -106,7 +106,8 @@ public final class FoldFailed extends RuntimeException {
                 group,
                 index,
                 differences,
-                " Stop the rollout, and roll this node back or deploy a corrected release.",
+                " If a later release has written the data, deploy that one on this node. Otherwise stop the rollout,"
+                        + " and roll this node back or deploy a corrected release.",
                 symptom);
     }
 

@@ -338,6 +338,7 @@ class StoredSchemaTest {
         confirm(LoneLeader.SECOND);
         assertThat(StoredRelations.in(table())).containsExactly("/", "/rooms", "members");
         assertRefused(teamsWithoutRows(), "The table members is stored");
+        assertRefused(teamsWithoutRows(), "If a later release has written the data, deploy that one");
 
         confirm(LoneLeader.THIRD);
 
