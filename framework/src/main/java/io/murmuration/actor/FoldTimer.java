@@ -3,6 +3,7 @@ package io.murmuration.actor;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.FoldMonitor;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.text.Printable;
 import java.lang.management.ManagementFactory;
@@ -10,6 +11,7 @@ import java.lang.management.ThreadInfo;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,19 @@ public final class FoldTimer implements FoldMonitor {
     /** A slow dry run is remembered for this many times its duration, in which every other voter can try it. */
     static final int REMEMBERED = 50;
 
+    /** From how many T on the other members learn of a dry run. That leaves several tries before a transfer. */
+    private static final int REPORTED_TIMEOUTS = 2;
+
+    /** For how many T the caller of a reported dry run waits. Its node's later commands may have to wait with it. */
+    private static final int AWAITED_TIMEOUTS = 20;
+
+    /** A report holds for as long as the fold has run, up to this many T, so that it outlasts a restart with a fix. */
+    private static final int VALID_TIMEOUTS_MAX = 120;
+
+    private static final String REMEDY = " If it never returns, stop sending that command, or discard its timer or"
+            + " effect, and restart this node. To apply it, restart this node with a corrected fold, and transfer"
+            + " the leadership to it.";
+
     private static final int KEY_CHARS_MAX = 200;
 
     private final LongSupplier clock;
@@ -53,6 +68,9 @@ public final class FoldTimer implements FoldMonitor {
     private boolean folding;
     private @Nullable Fold fold;
     private @Nullable String slow;
+
+    /** Null unless the machine has entities. */
+    private volatile @Nullable Function<PreparedEntry, String> fingerprints;
 
     private record Allowance(long nanos, long until) {}
 
@@ -162,12 +180,40 @@ public final class FoldTimer implements FoldMonitor {
         return toleratesFold() || (thread != null && clock.getAsLong() - workedAt < SLOW_TIMEOUTS * timeout);
     }
 
+    /** Enables {@link #report}, on whose thread the function runs. */
+    public void identifyBy(Function<PreparedEntry, String> fingerprint) {
+        fingerprints = fingerprint;
+    }
+
+    /** What the other members must know about a long dry run, or null if there is none. */
+    public @Nullable StillFolding report() {
+        Function<PreparedEntry, String> fingerprint = fingerprints;
+        PreparedEntry entry;
+        long nanos;
+        synchronized (this) {
+            entry = evaluated();
+            nanos = clock.getAsLong() - stepAt;
+        }
+        return fingerprint == null || entry == null || nanos < REPORTED_TIMEOUTS * timeout
+                ? null
+                : new StillFolding(
+                        fingerprint.apply(entry),
+                        Math.max(AWAITED_TIMEOUTS * timeout, Math.min(nanos, VALID_TIMEOUTS_MAX * timeout)),
+                        nanos >= AWAITED_TIMEOUTS * timeout);
+    }
+
+    /** The entry of the current dry run, unless that is an upgrade, which no other command may overtake. */
+    private @Nullable PreparedEntry evaluated() {
+        return fold != null && fold.dryRun() && fold.entry().command() != null ? fold.entry() : null;
+    }
+
     /** A sentence that names the current fold if it is a long one, or else empty. */
     public synchronized String sentence() {
         long nanos = clock.getAsLong() - stepAt;
         return fold == null || nanos < TURN_NANOS
                 ? ""
-                : String.format(Locale.ROOT, "The fold of %s has run for %,d ms.", fold.name(), nanos / 1_000_000);
+                : String.format(Locale.ROOT, "The fold of %s has run for %,d ms.", fold.name(), nanos / 1_000_000)
+                        + (evaluated() == null ? "" : REMEDY);
     }
 
     /** Returns once a clause about the last slow fold that has ended, and otherwise null. */

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.core.model.Payload;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +69,27 @@ final class FoldTimerTest {
 
         now += FoldTimer.REMEMBERED * 6 * T;
         assertThat(fold("", 6, true)).isZero();
+    }
+
+    @Test
+    void aLongDryRunIsReportedToTheMembersUntilItEnds() {
+        Encoded command = new Encoded(1, "add", new byte[0]);
+        timer.identifyBy(entry -> entry.command().manifest());
+        timer.beginTurn();
+        timer.folds(
+                new PreparedEntry(ENTRY, LogTime.START, ENTRY.payload(), command, null, null, null, null, null),
+                "",
+                true);
+        now += T;
+        assertThat(timer.report()).isNull();
+
+        now += T;
+        assertThat(timer.report()).isEqualTo(new StillFolding("add", 20 * T, false));
+        now += 1_000 * T;
+        assertThat(timer.report()).isEqualTo(new StillFolding("add", 120 * T, true));
+
+        timer.endTurn();
+        assertThat(timer.report()).isNull();
     }
 
     @Test

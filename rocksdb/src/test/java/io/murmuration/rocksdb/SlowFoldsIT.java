@@ -38,6 +38,7 @@ final class SlowFoldsIT {
 
     private final List<Replica<?>> replicas = new ArrayList<>();
     private final AtomicInteger computations = new AtomicInteger();
+    private final AtomicInteger hangs = new AtomicInteger();
     private final AtomicBoolean hung = new AtomicBoolean();
     private final CompletableFuture<Long> release = new CompletableFuture<>();
     private Replica<?> leader;
@@ -50,6 +51,10 @@ final class SlowFoldsIT {
     record Compute(int millis) implements Work, Command<Long> {}
 
     record HangOnce() implements Work, Command<Long> {}
+
+    record Hang() implements Work, Command<Long> {}
+
+    record HangLater() implements Work, Command<Void> {}
 
     record Schedule(int timers, int millis) implements Work, Command<Void> {}
 
@@ -74,6 +79,14 @@ final class SlowFoldsIT {
                         .fold(Block.class, (count, block) -> after(block.millis(), count + 1))
                         .fold(Compute.class, this::compute)
                         .fold(HangOnce.class, (count, hang) -> hung.getAndSet(true) ? count + 1 : release.join())
+                        .fold(Hang.class, (count, hang) -> {
+                            hangs.incrementAndGet();
+                            return count + 1 + release.join();
+                        })
+                        .on(
+                                HangLater.class,
+                                (count, later, meta) ->
+                                        Applied.of(count).schedule("hang", Duration.ofMillis(300), new Hang()))
                         .on(Schedule.class, (count, schedule, meta) -> schedule(count, schedule))
                         .answering(Count.class, query -> "one", (count, query) -> after(query.millis(), count))
                         .build());
@@ -140,12 +153,58 @@ final class SlowFoldsIT {
 
     @Test
     void aLeaderThatHangsIsReplaced() {
+        CompletionStage<Long> hanging = replicas.get(1).ask(new HangOnce(), LONG);
         try {
-            assertThat(join(replicas.get(1).ask(new HangOnce(), Duration.ofSeconds(8))))
+            await().atMost(LONG).untilTrue(hung);
+            assertThat(join(replicas.get(1).ask(new Block(0), Duration.ofSeconds(8))))
                     .isOne();
         } finally {
             release.complete(0L);
         }
+        assertThat(join(hanging)).isEqualTo(2);
+    }
+
+    @Test
+    void aCommandThatBlocksOnEveryMemberFinishes() {
+        assertThat(join(replicas.get(1).ask(new Block(3_000), LONG))).isOne();
+    }
+
+    @Test
+    void aCommandThatNeverReturnsCostsOneMember() {
+        try {
+            for (Replica<?> caller : replicas.subList(1, 3)) {
+                assertThat(caller.ask(new Hang(), LONG))
+                        .failsWithin(Duration.ofSeconds(25))
+                        .withThrowableThat()
+                        .withMessageContaining("its fold has not returned on n1");
+            }
+            assertOnlyTheFirstHangs("$Hang has run");
+        } finally {
+            release.complete(0L);
+        }
+    }
+
+    @Test
+    void aTimerThatNeverReturnsCostsOneMemberAndIsKept() {
+        try {
+            join(leader.ask(new HangLater(), LONG));
+            await().atMost(LONG).until(() -> hangs.get() > 0);
+            // The next leader tries a parked timer again within this time.
+            await().during(Duration.ofSeconds(10))
+                    .atMost(Duration.ofSeconds(15))
+                    .untilAsserted(() -> assertThat(hangs).hasValue(1));
+            assertOnlyTheFirstHangs("$Hang for the timer");
+        } finally {
+            release.complete(0L);
+        }
+        await().atMost(LONG).until(() -> count() == 2);
+    }
+
+    private void assertOnlyTheFirstHangs(String name) {
+        assertThat(join(replicas.get(1).ask(new Block(0), LONG))).isOne();
+        assertThat(hangs).hasValue(1);
+        assertThat(join(leader.explain()).findings())
+                .anySatisfy(finding -> assertThat(finding.message()).contains(name, "restart this node"));
     }
 
     @Test

@@ -18,7 +18,9 @@ import io.murmuration.core.election.View;
 import io.murmuration.core.model.Ballot;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ElectionRpc;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.HandOverStep;
+import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.core.model.StoreRecord;
 import io.murmuration.core.model.time.LostTime;
 import java.time.Duration;
@@ -60,6 +62,8 @@ public final class ElectionDriver implements Effect.Port {
     private @Nullable FoldTimer folds;
     private long logSteps;
     private long machineSteps;
+    private long foldCheckedAt;
+    private boolean foldReported;
 
     /** Whether heartbeats may be batched with those of other groups. Those that a read waits for are not. */
     private boolean batching;
@@ -86,6 +90,7 @@ public final class ElectionDriver implements Effect.Port {
     public void watch(ActorProgress log, FoldTimer machine) {
         logProgress = log;
         folds = machine;
+        foldCheckedAt = host.nanos();
         core.nameFoldsBy(machine::sentence);
     }
 
@@ -97,6 +102,18 @@ public final class ElectionDriver implements Effect.Port {
         long steps = machine.progress().steps();
         core.machineWorked(steps != machineSteps, machine::toleratesFold, now);
         machineSteps = steps;
+        if (now - foldCheckedAt >= timeout / 2) {
+            foldCheckedAt = now;
+            reportFold(machine.report());
+        }
+    }
+
+    /** Speaks for a Machine that a dry run occupies. If the last message is lost, the report expires. */
+    private void reportFold(@Nullable StillFolding report) {
+        if ((report != null || foldReported) && core.members().featureLevel() >= FeatureLevel.KEPT_WORK) {
+            replica.sendToMachines(host, core.members(), report == null ? StillFolding.ENDED : report);
+        }
+        foldReported = report != null;
     }
 
     /** Called once, before any message. */

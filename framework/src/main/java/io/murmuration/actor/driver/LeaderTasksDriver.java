@@ -133,6 +133,10 @@ final class LeaderTasksDriver implements LeaderPort {
         tasks.declares(member, message, host.nanos());
     }
 
+    void stillFolding(Peer member, MachineRpc.StillFolding report) {
+        tasks.stillFolding(member, report, host.nanos());
+    }
+
     void keySpace(Peer member, long bytes) {
         tasks.keySpace(member, bytes);
     }

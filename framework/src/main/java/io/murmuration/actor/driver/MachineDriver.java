@@ -395,6 +395,10 @@ public final class MachineDriver implements Port {
             leading.declares(wire.from(), message);
             return List.of();
         }
+        if (wire.body() instanceof MachineRpc.StillFolding report && replica.owns(wire)) {
+            leading.stillFolding(wire.from(), report);
+            return List.of();
+        }
         if (wire.body() instanceof MachineRpc.KeySpace space && replica.owns(wire)) {
             leading.keySpace(wire.from(), space.bytes());
             return List.of();

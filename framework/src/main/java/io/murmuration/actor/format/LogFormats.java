@@ -105,6 +105,15 @@ final class LogFormats {
                         },
                         in -> new MachineRpc.CheckRelease(in.number(), in.number())),
                 Format.first(
+                        "mf",
+                        MachineRpc.StillFolding.class,
+                        (out, report) -> {
+                            out.text(report.command());
+                            out.number(report.validNanos());
+                            out.flag(report.overdue());
+                        },
+                        in -> new MachineRpc.StillFolding(in.text(), in.number(), in.flag())),
+                Format.first(
                         "md",
                         MachineRpc.Declares.class,
                         (out, message) -> {

@@ -11,6 +11,7 @@ import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.leader.LeaderCounts;
+import io.murmuration.core.apply.leader.UnfinishedFolds;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
@@ -60,6 +61,10 @@ public final class MachineActor {
                     MachineDriver driver = new MachineDriver(
                             context.replica(), core, context.memory(), scans, host, hashing, copying, effects);
                     core.appliedState().evaluator().reportTo(refs.folds(), false);
+                    if (core.blueprint().machine().options().entities()) {
+                        var codec = core.blueprint().codec();
+                        refs.folds().identifyBy(entry -> UnfinishedFolds.fingerprint(entry, codec));
+                    }
                     driver.useDisk(NodeDiskSpace.of(actor.getSystem()));
                     driver.start();
                     return running(

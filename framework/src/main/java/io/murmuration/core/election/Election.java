@@ -365,6 +365,11 @@ public final class Election {
         return roles.near();
     }
 
+    /** {@return the current configuration} */
+    public Members members() {
+        return state.members;
+    }
+
     /**
      * Returns this node's view of the election.
      *

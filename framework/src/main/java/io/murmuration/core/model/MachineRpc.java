@@ -32,6 +32,19 @@ public sealed interface MachineRpc extends Rpc {
     }
 
     /**
+     * Names the command of a long dry run that occupies the sender's Machine, so that the next leader does not repeat
+     * it meanwhile. The sender's Election repeats it, and each replaces the previous one. Needs
+     * {@link FeatureLevel#KEPT_WORK}.
+     *
+     * @param command the command's fingerprint
+     * @param validNanos how long the report holds
+     * @param overdue whether the fold has run so long that its caller should no longer wait
+     */
+    record StillFolding(String command, long validNanos, boolean overdue) implements MachineRpc {
+        public static final StillFolding ENDED = new StillFolding("", 0, false);
+    }
+
+    /**
      * Tells the other members how much disk space the sender has for the group's idempotency keys. It replaces the
      * sender's previous report. Needs {@link FeatureLevel#CHECKED_REPLAY}.
      *

@@ -260,6 +260,7 @@ public final class WireSamples {
                 "SchemaReport",
                 new MachineRpc.SchemaReport(4096, true, List.of("a", "b"), List.of("/c"), List.of("d"), List.of("e")));
         bodies.put("Declares", new MachineRpc.Declares(List.of("/", "orders"), true));
+        bodies.put("StillFolding", new MachineRpc.StillFolding("9f86d081", 10_000_000_000L, true));
         bodies.put("CannotRead", new MachineRpc.CannotRead(List.of("ann", "bob")));
         bodies.put("OutcomeHash", new MachineRpc.OutcomeHash(4096, 0x7172_7374_7576_7778L, 0x8123_4567_89AB_CDEFL));
         bodies.put("HashWanted", new MachineRpc.HashWanted(GROUP, 3, 4096, true, 3000));

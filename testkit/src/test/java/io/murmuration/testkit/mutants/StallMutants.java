@@ -49,6 +49,7 @@ final class StallMutants {
 
     static List<Mutant> busy() {
         String detector = "io.murmuration.core.election.StallDetectorTest#";
+        String unfinished = "io.murmuration.testkit.sim.scenario.UnfinishedFoldsTest#";
         String timer = "io.murmuration.actor.FoldTimerTest#";
         return List.of(
                 Mutant.of("busy Machine counts as stalled", "stalls", "a long queue moves the leadership")
@@ -58,6 +59,9 @@ final class StallMutants {
                         .patch(DETECTOR, "answers < ANSWERS_MAX", "true")
                         .caughtByUnitTest(
                                 detector + "busyActorsHideNeitherADiskThatHangsNorEntriesThatAreNeverApplied"),
+                Mutant.of("unfinished fold repeated", "stalls", "one command occupies each leader in turn")
+                        .patch("core/apply/leader/SpeculativeState.java", "unfinished.refusal(next, state)", "null")
+                        .caughtByUnitTest(unfinished + "anOverdueCommandIsRefusedUntilItsReportExpires"),
                 Mutant.of("slow dry run forgotten", "stalls", "a slow timer rotates the leadership for ever")
                         .patch("actor/FoldTimer.java", "if (ended.dryRun())", "if (false)")
                         .caughtByUnitTest(timer + "aDryRunOfAnyLengthIsToleratedInTheEnd"));

@@ -2,15 +2,21 @@ package io.murmuration.testkit.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.actor.Wire;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.leader.FailureCause;
 import io.murmuration.core.apply.leader.Origin;
 import io.murmuration.core.apply.leader.RefusalOutcome;
+import io.murmuration.core.apply.leader.UnfinishedFolds;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.MachineRpc.StillFolding;
 import io.murmuration.core.model.ManagedState;
+import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.VoterTypes;
+import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
 import io.murmuration.machine.internal.InvalidKeys;
 import io.murmuration.testkit.replay.Application.Trait;
@@ -121,7 +127,7 @@ final class FailureOutcomesTest {
         return switch (cause) {
             case BACKLOG_FULL -> "emit other, send c, send c";
             case NO_MEMORY, NO_DISK_SPACE -> "fill text 3";
-            case KEYS_FULL, UPGRADE_PENDING, RELEASES_DIFFER, UNREADABLE_ENTITY -> "reply done";
+            case KEYS_FULL, UPGRADE_PENDING, RELEASES_DIFFER, FOLD_UNFINISHED, UNREADABLE_ENTITY -> "reply done";
             case INDEX_NOT_READY -> "texts";
             case SENT_TOO_LARGE -> "send c > *5000";
             case UNREADABLE -> "timer t 0 > unreadable";
@@ -152,6 +158,9 @@ final class FailureOutcomesTest {
                     && Lines.of(payload).contains(marker)) {
                 var other = new VoterTypes.Voter("n2", leader.application.codec.types(), Set.of(), true);
                 leader.voters = new VoterTypes(List.of(other), List.of(), false, true);
+            } else if (cause == FailureCause.FOLD_UNFINISHED
+                    && Lines.of(payload).contains(marker)) {
+                report(leader, new StillFolding(fingerprint(leader, payload), Long.MAX_VALUE / 4, true));
             } else if (cause == FailureCause.UNREADABLE_ENTITY
                     && Lines.of(payload).contains(marker)) {
                 leader.withhold("b");
@@ -178,6 +187,21 @@ final class FailureOutcomesTest {
                         "b",
                         "request a > " + (cause == FailureCause.UNREADABLE ? "reply " : setup + "answer > ") + program);
         }
+    }
+
+    private static void report(LeaderScript leader, StillFolding fold) {
+        leader.replica.tell(new Wire(DrivenReplica.GROUP, DrivenReplica.PEER, fold));
+    }
+
+    private static String fingerprint(LeaderScript leader, Payload payload) {
+        if (payload instanceof Payload.EffectCompleted completed) {
+            return completed.id().toString();
+        }
+        return UnfinishedFolds.fingerprint(
+                payload instanceof Payload.Proposed proposed
+                        ? KeyedCommand.commandOf(SourcedCommand.unwrap(proposed.command()))
+                        : leader.replica.pending().timers().get(0).command(),
+                leader.application.codec);
     }
 
     private static void call(LeaderScript leader, FailureCause cause) {
@@ -225,6 +249,7 @@ final class FailureOutcomesTest {
             case NO_MEMORY -> leader.fillHeap(0);
             case NO_DISK_SPACE -> leader.disk = DiskLevel.AMPLE;
             case UNREADABLE_ENTITY -> leader.withhold();
+            case FOLD_UNFINISHED -> report(leader, StillFolding.ENDED);
             case RELEASES_DIFFER -> leader.voters = VoterTypes.EQUAL;
             case INDEX_NOT_READY -> leader.activate(FeatureLevel.LATEST, 1);
             default -> leader.application.removed = instructionFor(cause);

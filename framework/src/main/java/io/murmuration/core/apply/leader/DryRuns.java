@@ -36,6 +36,8 @@ final class DryRuns {
     /** A dry run ends once its entries fill a message. */
     private static final long RESULT_BYTES_MAX = 128 << 10;
 
+    final UnfinishedFolds unfinished = new UnfinishedFolds();
+
     private final Blueprint<?> blueprint;
     private final AppliedState<?> committed;
     private final SentCommands sent;
@@ -127,7 +129,7 @@ final class DryRuns {
                 state.replaceTable(table.guardedBy(guard));
             }
             state.evaluator().reportTo(committed.evaluator().monitor(), true);
-            copy = new SpeculativeState(state, result.mutable, committed, sent, room, port);
+            copy = new SpeculativeState(state, result.mutable, committed, sent, room, unfinished, port);
         }
         if (result.failure != null) {
             port.report(

@@ -26,6 +26,8 @@ public enum FailureCause {
     UPGRADE_PENDING(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     /** A voter cannot read the result, or the leader would drop the fields of a newer release. */
     RELEASES_DIFFER(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
+    /** A former leader is still in its dry run of this command. */
+    FOLD_UNFINISHED(OVERLOADED, PARKED, RETRIED, RETRIED, RETRIED, RETRIED),
     SENT_TOO_LARGE(FAILED, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),
     /** This release cannot read a stored command or effect. The delivery of an effect fails before any dry run. */
     UNREADABLE(EXEMPT, SET_ASIDE, RETRIED, RETRIED, RETRIED, RETRIED),

@@ -140,6 +140,11 @@ public final class LeaderTasks {
         }
     }
 
+    /** Another node reports a dry run that has not ended. */
+    public void stillFolding(Peer from, MachineRpc.StillFolding report, long now) {
+        dryRuns.unfinished.reported(from.node(), report, now);
+    }
+
     /** Another node reports its declarations and stale indices. */
     public void schemaReport(Peer from, MachineRpc.SchemaReport report, long now) {
         if (reports != null) {
@@ -253,6 +258,7 @@ public final class LeaderTasks {
                     unobserved.getCause());
         }
         withheld.expire(now);
+        dryRuns.unfinished.expire(now);
         retention.step(now);
         if (reports != null) {
             reports.step(now);

@@ -34,6 +34,7 @@ final class SpeculativeState {
     private final Admission admission;
     private final ResultWriter results;
     private final Upgrades upgrades;
+    private final UnfinishedFolds unfinished;
     private final LeaderPort port;
     private byte @Nullable [] result;
     private long repliesEvictedAt = -REPLY_BYTES_MAX;
@@ -47,6 +48,7 @@ final class SpeculativeState {
             AppliedState<?> committed,
             SentCommands sent,
             HeapQuota room,
+            UnfinishedFolds unfinished,
             LeaderPort port) {
         this.state = copy;
         this.mutable = mutable;
@@ -59,6 +61,7 @@ final class SpeculativeState {
         this.admission = new Admission(copy, sent, growth, disk);
         this.results = new ResultWriter(copy);
         this.upgrades = new Upgrades(copy, results);
+        this.unfinished = unfinished;
         this.port = port;
     }
 
@@ -82,7 +85,9 @@ final class SpeculativeState {
             return null;
         }
         RefusalOutcome outcome = admission.outcomeOf(next, refusal);
-        Payload payload = refusal.payloadFor(entry.payload(), outcome);
+        // A Gateway resends a command that gets no answer.
+        boolean unanswered = outcome == RefusalOutcome.OVERLOADED && unfinished.mayEndSoon(next, state);
+        Payload payload = unanswered ? new Payload.NoOp() : refusal.payloadFor(entry.payload(), outcome);
         if (outcome != RefusalOutcome.STOPS) {
             apply(PreparedEntry.of(new Entry(entry.id(), entry.timeMillis(), payload), state), null);
         }
@@ -149,6 +154,7 @@ final class SpeculativeState {
         Refusal refusal =
                 next.keyed() != null && keyBytesMax > 0 ? admission.checkKey(next.keyed(), keyBytesMax) : null;
         refusal = refusal == null ? upgrades.refusal(next.command()) : refusal;
+        refusal = refusal == null ? unfinished.refusal(next, state) : refusal;
         if (refusal != null) {
             return refusal;
         }

@@ -107,6 +107,11 @@ final class MixedReleases extends EngineGroup {
         }
 
         @Override
+        public long contents(Encoded command) {
+            return shared.contents(command);
+        }
+
+        @Override
         public Set<String> types() {
             return Stream.concat(release.types().stream(), typeFingerprints().stream())
                     .collect(Collectors.toSet());

@@ -42,6 +42,9 @@ final class ScenarioFormatter {
         if (body instanceof SnapshotRpc rpc) {
             return snapshot(rpc);
         }
+        if (body instanceof MachineRpc.StillFolding report) {
+            return "StillFolding " + report.command();
+        }
         if (body instanceof MachineRpc.Declares message) {
             return "Declares " + message.relations();
         }
