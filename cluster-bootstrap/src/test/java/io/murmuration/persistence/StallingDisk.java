@@ -7,10 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Wraps the process's real disk so that its fsyncs can be made to hang. */
+/** Wraps the process's real disk so that its fsyncs can be made to hang, and its writes to find no space. */
 public final class StallingDisk implements Disk {
     private static final Object GATE = new Object();
     private static boolean stalled;
+    private static volatile boolean full;
 
     private final Disk disk;
 
@@ -29,6 +30,11 @@ public final class StallingDisk implements Disk {
             stalled = on;
             GATE.notifyAll();
         }
+    }
+
+    /** Makes writes fail for lack of space, or succeed again. */
+    public static void fill(boolean on) {
+        full = on;
     }
 
     private static void pass() throws IOException {
@@ -107,6 +113,9 @@ public final class StallingDisk implements Disk {
 
         @Override
         public int write(ByteBuffer source, long position) throws IOException {
+            if (full) {
+                throw new IOException("No space left on device");
+            }
             return file.write(source, position);
         }
 

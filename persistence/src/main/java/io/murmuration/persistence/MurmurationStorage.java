@@ -83,7 +83,7 @@ public final class MurmurationStorage implements Extension {
 
     /**
      * Returns a stage that completes when the storage has failed permanently: after an I/O error or a failed fsync, or
-     * if the directory could not be opened.
+     * if the directory could not be opened. A write that finds the disk full waits for space instead.
      *
      * <p>The process never writes to the journal again. It should exit with code 3 and be restarted.
      *
@@ -126,6 +126,7 @@ public final class MurmurationStorage implements Extension {
                 fail(e);
                 throw e;
             }
+            storage.journal().waitWhenFull();
             monitor.opened(storage.journal(), Path.of(config.getString("murmuration.data-dir")));
             storage.journal().failed().thenAccept(this::fail);
             storage.snapshots().failed().thenAccept(this::fail);

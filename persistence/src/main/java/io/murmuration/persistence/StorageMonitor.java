@@ -8,6 +8,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -70,6 +71,18 @@ public final class StorageMonitor {
     public long queuedBytes() {
         Opened storage = opened;
         return storage == null ? 0 : storage.journal().queuedBytes();
+    }
+
+    /**
+     * Tells a full disk from one that hangs. Never waits for the disk.
+     *
+     * @param period how far to look back
+     * @return whether the journal has waited for disk space within it
+     * @since 0.5.0
+     */
+    public boolean wasFullWithin(Duration period) {
+        Opened storage = opened;
+        return storage != null && storage.journal().wasFullWithin(period);
     }
 
     /**

@@ -6,6 +6,7 @@ import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +38,9 @@ public final class FaultyDisk implements Disk {
         /** A write stores half of the bytes and returns that count. */
         SHORT,
         /** A write stores half of the bytes, and then the disk stays full. */
-        FULL
+        FULL,
+        /** The operation finds no space, once. As on NFS, a write also loses the file's earlier unforced writes. */
+        NO_SPACE
     }
 
     /** The process is dead; nothing reaches the disk any more. */
@@ -162,6 +165,9 @@ public final class FaultyDisk implements Disk {
         if (fault == Fault.FAIL) {
             throw new IOException("injected failure of " + what);
         }
+        if (fault == Fault.NO_SPACE) {
+            throw new IOException("No space left on device");
+        }
         if (fault == Fault.CRASH_BEFORE || fault == Fault.CRASH_WITHIN) {
             crashed = true;
             throw new Crashed("died before " + what);
@@ -270,6 +276,7 @@ public final class FaultyDisk implements Disk {
 
         private final Path path;
         private final DiskImage.Inode inode;
+        private volatile boolean closed;
 
         MemoryFile(Path path, DiskImage.Inode inode) {
             this.path = path;
@@ -295,8 +302,14 @@ public final class FaultyDisk implements Disk {
 
         @Override
         public int write(ByteBuffer source, long position) throws IOException {
+            if (closed) {
+                throw new ClosedChannelException();
+            }
             synchronized (FaultyDisk.this) {
                 Fault fault = crashed ? null : faults.get(operations.size());
+                if (fault == Fault.NO_SPACE) {
+                    inode.unforced.clear();
+                }
                 boolean half = fault == Fault.SHORT || fault == Fault.FULL || fault == Fault.CRASH_WITHIN;
                 int count = half ? source.remaining() / 2 : source.remaining();
                 if (fault == Fault.FULL || fault == Fault.CRASH_WITHIN) {
@@ -360,6 +373,8 @@ public final class FaultyDisk implements Disk {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            closed = true;
+        }
     }
 }

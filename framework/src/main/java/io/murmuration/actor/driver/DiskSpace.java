@@ -301,7 +301,7 @@ public final class DiskSpace {
         return snapshotNanos;
     }
 
-    /** A save that ran out of space could make the journal fail meanwhile. */
+    /** A save that ran out of space could stall the journal meanwhile. */
     synchronized boolean fitsSnapshot(long bytes) {
         return snapshots.totalBytes() == 0
                 || snapshots.freeBytes() > bytes + Math.min(bytes, snapshots.marginBytes()) / 4;

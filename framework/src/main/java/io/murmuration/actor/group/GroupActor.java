@@ -23,6 +23,7 @@ import io.murmuration.actor.transport.OutboundRoutes;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.persistence.MurmurationStorage;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -129,6 +130,8 @@ public final class GroupActor implements ReplicaLifecycle.Host {
     private Behavior<GroupMessage> receive(GroupMessage message) {
         if (message instanceof SnapshotsMessage.Stored stored) {
             actors().startFrom(stored);
+        } else if (message instanceof GroupMessage.StillStopping && journalWasFull()) {
+            schedule(message, STOP_TIMEOUT);
         } else if (message instanceof GroupMessage.StillStopping) {
             String why = stuck(context.group().name(), STOP_TIMEOUT, actors().living());
             context.routes().stuck(why);
@@ -141,6 +144,12 @@ public final class GroupActor implements ReplicaLifecycle.Host {
             lifecycle.receive(message);
         }
         return next();
+    }
+
+    /** The store then finishes once there is space, and until then a new process could not start either. */
+    private boolean journalWasFull() {
+        return context.settings().journalPlugin().equals("murmuration.journal")
+                && MurmurationStorage.get(context.actor().getSystem()).monitor().wasFullWithin(STOP_TIMEOUT);
     }
 
     private Behavior<GroupMessage> terminated(Terminated child) {

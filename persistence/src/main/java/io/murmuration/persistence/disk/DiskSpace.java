@@ -3,11 +3,13 @@ package io.murmuration.persistence.disk;
 import io.murmuration.persistence.StorageException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Explains a start that failed because the disk is full. */
+/** Recognizes a full disk, and explains a start that failed because of one. */
 public final class DiskSpace {
     /** Room for the directories, {@code node.id} and the rounding of files to whole blocks. */
     private static final long RESERVE_BYTES = 64 << 10;
@@ -32,12 +34,8 @@ public final class DiskSpace {
     public static void refuseIfFull(Disk disk, Path folder, long bytes, IOException failure) {
         Path parent = folder.getParent();
         Path existing = disk.usableBytes(folder) >= 0 || parent == null ? folder : parent;
-        // The message is all that Java keeps of errno, and it may be translated.
-        String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
-        boolean saysFull =
-                Stream.of("no space left", "not enough space", "quota").anyMatch(message::contains);
         boolean isShort = isShort(disk, existing, bytes);
-        if (failure instanceof AccessDeniedException || !(saysFull || isShort)) {
+        if (failure instanceof AccessDeniedException || !(saysFull(failure) || isShort)) {
             return;
         }
         long needed = bytes + RESERVE_BYTES;
@@ -52,6 +50,22 @@ public final class DiskSpace {
                         + " available. " + remedy + ", then start the node again. No data was lost; do not delete"
                         + " files in the data directory.",
                 failure);
+    }
+
+    /** Whether a change in a directory has just failed for lack of space. */
+    public static boolean explains(Disk disk, Path folder, IOException failure) {
+        return saysFull(failure) || (reason(failure) != null && isShort(disk, folder, 0));
+    }
+
+    /** The message is all that Java keeps of errno, and it may be translated. */
+    private static boolean saysFull(IOException failure) {
+        String reason = String.valueOf(reason(failure)).toLowerCase(Locale.ROOT);
+        return Stream.of("no space left", "not enough space", "quota").anyMatch(reason::contains);
+    }
+
+    /** The message without paths. It is null for an error that has a type of its own, such as a missing file. */
+    private static @Nullable String reason(IOException failure) {
+        return failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
     }
 
     private static String size(long bytes) {

@@ -8,6 +8,7 @@ import io.murmuration.persistence.disk.DiskSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * The storage engine under the journal plugin: one write-ahead log for all persistence ids of a node.
  *
  * <p>An append or a deletion is acknowledged only when it is durable. The first I/O error is final: all pending and
- * later requests fail, and {@link #failed()} completes. Thread-safe; only {@link #open}, {@link #keepMarkIn} and
- * {@link #close} block.
+ * later requests fail, and {@link #failed()} completes. The exception is {@link #waitWhenFull}. Thread-safe; only
+ * {@link #open}, {@link #keepMarkIn} and {@link #close} block.
  */
 public final class Journal implements AutoCloseable {
 
@@ -122,10 +123,20 @@ public final class Journal implements AutoCloseable {
 
     /** Stores the {@link DurableMark}, and keeps it current on a thread of its own, so that no write waits for it. */
     public void keepMarkIn(Path dataFolder) throws IOException {
-        marks = new MarkWriter(place.disk(), dataFolder, writer::durable);
+        marks = new MarkWriter(place.disk(), place.space(), dataFolder, writer::durable);
         Thread marker = new Thread(this::updateMarkPeriodically, "murmuration-journal-mark");
         marker.setDaemon(true);
         marker.start();
+    }
+
+    /** From now on, a write that finds no disk space waits for it. A start and an offline tool fail instead. */
+    public void waitWhenFull() {
+        place.space().enable();
+    }
+
+    /** Whether a write has waited for disk space within this period. */
+    public boolean wasFullWithin(Duration period) {
+        return place.space().hasWaitedWithin(period);
     }
 
     private void updateMarkPeriodically() {
@@ -254,7 +265,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Finishes the pending writes, then closes the file.
+     * Finishes the pending writes, or fails them if the disk is full, then closes the file.
      *
      * @throws IOException if the disk does not respond within 8 s; the file then stays open until the process exits
      */
@@ -262,6 +273,7 @@ public final class Journal implements AutoCloseable {
     public void close() throws IOException {
         closed = true;
         queue.close();
+        place.space().close();
         try {
             thread.join(CLOSE_MILLIS_MAX);
         } catch (InterruptedException e) {
@@ -301,6 +313,12 @@ public final class Journal implements AutoCloseable {
 
     /** Fails the journal permanently. {@link #failed()} keeps the first reason. */
     private StorageException fail(String doing, Throwable cause) {
+        if (cause instanceof SpaceRetry.Abandoned) {
+            // The node is already stopping, and must not be halted as if its disk had failed.
+            StorageException unwritten = new StorageException(String.valueOf(cause.getMessage()), cause);
+            queue.fail(unwritten);
+            return unwritten;
+        }
         StorageException reason = new StorageException(
                 "The journal in " + place.folder() + " failed while " + doing + " (" + cause
                         + ") and accepts no more requests in this process; repair the disk or free some space, then"

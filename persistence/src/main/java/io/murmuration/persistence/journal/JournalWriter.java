@@ -112,7 +112,7 @@ final class JournalWriter {
         if (!ids.isEmpty()) {
             ids.forEach(id -> scrubber.begin(id, segment.segment().id().number() + 1));
             for (Path spare = index.takeSpare(); spare != null; spare = index.takeSpare()) {
-                place.disk().delete(spare);
+                delete(spare);
             }
             roll();
         }
@@ -139,10 +139,10 @@ final class JournalWriter {
             Path file = segment.id().in(place.folder());
             if (spares + renamed.size() < SPARES_MAX && !scrubber.condemns(segment)) {
                 Path spare = file.resolveSibling(file.getFileName() + SegmentId.SPARE_SUFFIX);
-                place.disk().rename(file, spare);
+                place.space().run(() -> place.disk().rename(file, spare));
                 renamed.add(spare);
             } else {
-                place.disk().delete(file);
+                delete(file);
             }
             index.remove(segment);
             lastReaders.remove(segment.id());
@@ -150,6 +150,11 @@ final class JournalWriter {
         place.disk().forceFolder(place.folder());
         // Reuse only after the fsync. Otherwise a power failure could restore the old name with the new content.
         renamed.forEach(index::addSpare);
+    }
+
+    /** A copy-on-write file system needs space even for this. */
+    private void delete(Path file) throws IOException {
+        place.space().run(() -> place.disk().delete(file));
     }
 
     private List<Segment> unreadDeadSegments() {

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
  */
 final class MarkWriter implements Closeable {
 
+    private final SpaceRetry space;
     private final Disk.File file;
     private final Supplier<DurableMark> durable;
     private final DurableMark[] slots = new DurableMark[DurableMark.SLOTS];
@@ -22,7 +23,8 @@ final class MarkWriter implements Closeable {
     private boolean stopped;
 
     /** Replaces the file atomically, which also repairs a corrupt one. */
-    MarkWriter(Disk disk, Path dataFolder, Supplier<DurableMark> durable) throws IOException {
+    MarkWriter(Disk disk, SpaceRetry space, Path dataFolder, Supplier<DurableMark> durable) throws IOException {
+        this.space = space;
         this.durable = durable;
         Arrays.fill(slots, durable.get());
         ByteBuffer content = ByteBuffer.allocate(DurableMark.SLOTS * DurableMark.SLOT_BYTES);
@@ -52,14 +54,16 @@ final class MarkWriter implements Closeable {
         }
         stopped = true; // It stays set if the disk fails.
         newest = 1 - newest;
-        DiskIo.writeFully(file, mark.encode(), (long) newest * DurableMark.SLOT_BYTES);
+        space.run(() -> DiskIo.writeFully(file, mark.encode(), (long) newest * DurableMark.SLOT_BYTES));
         file.force(false);
         slots[newest] = mark;
         stopped = false;
     }
 
+    /** Waits for a running update, which would take a closed file for a failed disk. */
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
+        stopped = true;
         file.close();
     }
 }

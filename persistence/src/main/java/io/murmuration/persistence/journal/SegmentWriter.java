@@ -23,19 +23,25 @@ public final class SegmentWriter implements Closeable {
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
 
     private final JournalSettings settings;
+    private final SpaceRetry space;
     private final Disk.File file;
     private final Segment segment;
     private long allocated;
 
-    private SegmentWriter(JournalSettings settings, Disk.File file, Segment segment, long allocated) {
-        this.settings = settings;
+    private SegmentWriter(Place place, Disk.File file, Segment segment, long allocated) {
+        this.settings = place.settings();
+        this.space = place.space();
         this.file = file;
         this.segment = segment;
         this.allocated = allocated;
     }
 
     /** The location, identity and settings of a journal. */
-    public record Place(Disk disk, Path folder, UUID journal, JournalSettings settings) {}
+    public record Place(Disk disk, Path folder, UUID journal, JournalSettings settings, SpaceRetry space) {
+        public Place(Disk disk, Path folder, UUID journal, JournalSettings settings) {
+            this(disk, folder, journal, settings, new SpaceRetry(disk, folder));
+        }
+    }
 
     /** A new or reused file for a segment, under a temporary name that recovery ignores. */
     private record Blank(Disk.File file, Path name, boolean recycled) {
@@ -44,13 +50,14 @@ public final class SegmentWriter implements Closeable {
          * A segment that rewrites another never gets a reused file. An earlier attempt that a power failure undid had
          * the same number, so its leftover records would validate after those of this attempt.
          */
-        static Blank take(Disk disk, JournalIndex index, Path path, boolean repeats) throws IOException {
+        static Blank take(Place place, JournalIndex index, Path path, boolean repeats) throws IOException {
+            Disk disk = place.disk();
             Path spare = repeats ? null : index.takeSpare();
             if (spare != null) {
                 return new Blank(disk.openForWriting(spare), spare, true);
             }
             Path unfinished = path.resolveSibling(path.getFileName() + SegmentId.UNFINISHED_SUFFIX);
-            return new Blank(disk.create(unfinished), unfinished, false);
+            return new Blank(place.space().call(() -> disk.create(unfinished)), unfinished, false);
         }
     }
 
@@ -79,7 +86,7 @@ public final class SegmentWriter implements Closeable {
         JournalSettings settings = place.settings();
         SegmentId id = SegmentId.of(number, settings.salts().getAsLong());
         Path path = id.in(place.folder());
-        Blank blank = Blank.take(place.disk(), index, path, replaced != 0);
+        Blank blank = Blank.take(place, index, path, replaced != 0);
         Disk.File file = blank.file();
         boolean recycled = blank.recycled();
         try {
@@ -88,23 +95,27 @@ public final class SegmentWriter implements Closeable {
             buffer.begin(id, SegmentHeader.BYTES, SegmentHeader.BYTES);
             buffer.beginRecord(facts.remaining()).put(facts);
             buffer.endRecord(RecordKind.CHECKPOINT);
-            DiskIo.writeFully(file, buffer.content(), SegmentHeader.BYTES);
             Segment segment = new Segment(id, SegmentHeader.BYTES + (long) buffer.bytes());
             segment.beginAt(segment.end());
             index.add(segment);
-            if (replaced != 0) {
-                copyLiveRecords(place, index, index.segment(replaced), file, segment, buffer);
-            }
             long size = recycled ? file.size() : 0;
-            long allocated = size > segment.end()
-                    ? endMark(file, segment.end(), size)
-                    : zeroes(file, segment.end(), segment, settings);
-            SegmentHeader header = new SegmentHeader(id, place.journal(), segment.end(), recycled);
-            DiskIo.writeFully(file, header.encode(settings.checksums().get()), 0);
+            long allocated = place.space().call(() -> {
+                DiskIo.writeFully(file, buffer.content(), SegmentHeader.BYTES);
+                if (replaced != 0) {
+                    // This cannot be repeated, but a start never waits for space.
+                    copyLiveRecords(place, index, index.segment(replaced), file, segment, buffer);
+                }
+                long prepared = size > segment.end()
+                        ? endMark(file, segment.end(), size)
+                        : zeroes(file, segment.end(), segment, settings);
+                SegmentHeader header = new SegmentHeader(id, place.journal(), segment.end(), recycled);
+                DiskIo.writeFully(file, header.encode(settings.checksums().get()), 0);
+                return prepared;
+            });
             file.force(allocated > size);
-            place.disk().rename(blank.name(), path);
+            place.space().run(() -> place.disk().rename(blank.name(), path));
             place.disk().forceFolder(place.folder());
-            return new SegmentWriter(settings, file, segment, allocated);
+            return new SegmentWriter(place, file, segment, allocated);
         } catch (IOException | RuntimeException e) {
             DiskIo.closeAfter(e, file);
             if (!recycled) {
@@ -192,11 +203,13 @@ public final class SegmentWriter implements Closeable {
      */
     long append(GroupBuffer group) throws IOException {
         long end = segment.end() + group.bytes();
-        DiskIo.writeFully(file, group.contentAndZeros(zeroesAfter(end)), segment.end());
         boolean grows = end > allocated;
-        if (grows) {
-            allocated = zeroes(file, end, segment, settings);
-        }
+        space.run(() -> {
+            DiskIo.writeFully(file, group.contentAndZeros(zeroesAfter(end)), segment.end());
+            if (grows) {
+                allocated = zeroes(file, end, segment, settings);
+            }
+        });
         long began = System.nanoTime();
         file.force(grows);
         segment.extendTo(end);
@@ -219,7 +232,7 @@ public final class SegmentWriter implements Closeable {
         buffer.begin(segment.id(), end, end);
         buffer.beginRecord(0);
         buffer.endRecord(RecordKind.SEALED);
-        DiskIo.writeFully(file, buffer.content(), end);
+        space.run(() -> DiskIo.writeFully(file, buffer.content(), end));
         file.force(true);
         file.close();
     }
