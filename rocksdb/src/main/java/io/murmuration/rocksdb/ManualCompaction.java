@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,14 +29,18 @@ final class ManualCompaction {
     /** RocksDB's default. */
     private static final int MANIFEST_GROWTH_PERCENT = 500;
 
+    private static final long WATCH_NANOS = 2_000_000;
+
     private final RocksDB db;
+    private final TableVolume volume;
 
     /** The options of the running compactions. Guarded by this. */
     private final Set<CompactRangeOptions> running = new HashSet<>();
 
     private boolean cancelled;
 
-    ManualCompaction(RocksDB db) {
+    ManualCompaction(RocksDB db, TableVolume volume) {
+        this.volume = volume;
         this.db = db;
     }
 
@@ -63,13 +68,40 @@ final class ManualCompaction {
                     .setAllowWriteStall(true)
                     .setBottommostLevelCompaction(lastLevel));
             try {
+                watchSpace(options);
                 db.compactRange(db.getDefaultColumnFamily(), key, key, options);
+            } catch (RocksDBException e) {
+                if (!options.canceled() || isCancelled()) {
+                    throw e;
+                }
+                throw TableFailed.disk("No space left on device for the rest of a compaction", e);
             } finally {
                 end(options);
             }
         } catch (RocksDBException e) {
             throw failure(e);
         }
+    }
+
+    /** Cancels a compaction before it takes the journal's last space, if other files have taken its room. */
+    private void watchSpace(CompactRangeOptions options) {
+        BooleanSupplier runningOut = volume.runningOut();
+        Thread watcher = new Thread(
+                () -> {
+                    while (continues(options, runningOut.getAsBoolean())) {
+                        LockSupport.parkNanos(WATCH_NANOS);
+                    }
+                },
+                "murmuration-compaction-watch");
+        watcher.setDaemon(true);
+        watcher.start();
+    }
+
+    private synchronized boolean continues(CompactRangeOptions options, boolean outOfSpace) {
+        if (outOfSpace && running.remove(options)) {
+            options.setCanceled(true);
+        }
+        return running.contains(options);
     }
 
     private TableFailed failure(RocksDBException cause) {
@@ -84,7 +116,7 @@ final class ManualCompaction {
         running.remove(options);
     }
 
-    private synchronized boolean isCancelled() {
+    synchronized boolean isCancelled() {
         return cancelled;
     }
 

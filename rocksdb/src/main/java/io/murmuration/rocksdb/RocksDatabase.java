@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.rocksdb.Checkpoint;
@@ -29,6 +30,8 @@ final class RocksDatabase implements TableEngine.Database {
     /** A follower's log takes up to two margins, and so do the changes that it holds. */
     private static final int MARGINS_PER_SNAPSHOT = 4;
 
+    private static final long STALL_NANOS = 1_000_000;
+
     /** Which compactions a database was opened with. */
     enum Compactions {
         NONE,
@@ -41,6 +44,7 @@ final class RocksDatabase implements TableEngine.Database {
     private final OpenFiles files;
     private final ManualCompaction compaction;
     private final Sweeper sweeper;
+    private final RecoveryVeto veto;
     private final boolean compacts;
     private final Consumer<Boolean> intact;
     final long slowStepNanos;
@@ -58,14 +62,16 @@ final class RocksDatabase implements TableEngine.Database {
             long slowStepNanos,
             TableVolume volume,
             Compactions compactions,
+            RecoveryVeto veto,
             Consumer<Boolean> intact) {
         this.volume = volume;
+        this.veto = veto;
         this.compacts = compactions != Compactions.NONE;
         this.intact = intact;
         this.files = files;
         this.slowStepNanos = slowStepNanos;
         this.db = db;
-        this.compaction = new ManualCompaction(db);
+        this.compaction = new ManualCompaction(db, volume);
         this.sweeper = new Sweeper(db, compaction, volume, compactions == Compactions.AUTOMATIC);
     }
 
@@ -143,12 +149,31 @@ final class RocksDatabase implements TableEngine.Database {
                     batch.put(row.key(), row.value());
                 }
             }
-            db.write(unlogged, batch);
+            apply(batch);
             levels.written(batch.getDataSize());
         } catch (RocksDBException e) {
             throw writeFailure(e);
         } finally {
             empty.endWrite();
+        }
+    }
+
+    /** Once a compaction has failed, RocksDB refuses a write that it would otherwise delay until a flush has ended. */
+    private void apply(WriteBatch batch) throws RocksDBException {
+        while (true) {
+            try {
+                db.write(unlogged, batch);
+                return;
+            } catch (RocksDBException e) {
+                Status status = e.getStatus();
+                if (status == null
+                        || status.getCode() != Status.Code.Incomplete
+                        || !veto.wasUsed()
+                        || compaction.isCancelled()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(STALL_NANOS);
+            }
         }
     }
 
@@ -203,11 +228,14 @@ final class RocksDatabase implements TableEngine.Database {
     @Override
     public boolean conserveSpace(boolean exhausted) {
         boolean failed = property("rocksdb.background-errors") > 0;
+        boolean recovering = failed && !veto.wasUsed();
         try (WriteBatch nothing = new WriteBatch()) {
-            boolean conserves = compacts && sweeper.conserve(exhausted || failed);
+            boolean conserves = compacts && sweeper.conserve(exhausted || recovering);
             if (failed) {
                 // Reports any error that also prevents writes, such as corruption.
-                db.write(unlogged, nothing);
+                apply(nothing);
+            }
+            if (recovering) {
                 // Until it is reopened, RocksDB wants room for all inputs of a compaction, even if they are dead.
                 throw TableFailed.disk("No space left on device during an earlier compaction", null);
             }
@@ -272,6 +300,7 @@ final class RocksDatabase implements TableEngine.Database {
     public void close() {
         files.remove(db);
         db.close();
+        veto.close();
         unlogged.close();
         scanning.close();
     }

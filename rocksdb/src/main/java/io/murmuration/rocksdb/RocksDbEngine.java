@@ -178,6 +178,7 @@ public final class RocksDbEngine implements TableEngine {
                             slowStepNanos,
                             new TableVolume(volumes.apply(directory)),
                             Compactions.NONE,
+                            new RecoveryVeto(),
                             intact -> {});
         } catch (RocksDBException e) {
             throw RocksDatabase.failure(e);
@@ -190,20 +191,25 @@ public final class RocksDbEngine implements TableEngine {
         TableVolume volume = new TableVolume(volumes.apply(directory));
         Compactions affordable = volume.fitsAutomaticCompactions(bytes) ? Compactions.AUTOMATIC : Compactions.MANUAL;
         Compactions compactions = fresh || !corrupt.contains(group) ? affordable : Compactions.NONE;
+        RecoveryVeto veto = new RecoveryVeto();
         try (Options own = new Options(common)
+                .setListeners(List.of(veto))
                 .setMaxOpenFiles(files.nextShare())
                 .setTargetFileSizeBase(volume.stepBytes() / 4)
                 .setMaxCompactionBytes(volume.stepBytes())
                 .setDisableAutoCompactions(compactions != Compactions.AUTOMATIC)) {
             RocksDB database = RocksDB.open(own, directory.toString());
             files.add(database, own.maxOpenFiles());
-            return new RocksDatabase(database, files, slowStepNanos, volume, compactions, intact -> {
+            return new RocksDatabase(database, files, slowStepNanos, volume, compactions, veto, intact -> {
                 if (!intact) {
                     corrupt.add(group);
                 } else if (fresh) {
                     corrupt.remove(group);
                 }
             });
+        } catch (RocksDBException e) {
+            veto.close();
+            throw e;
         }
     }
 

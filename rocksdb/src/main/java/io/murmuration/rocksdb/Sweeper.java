@@ -84,7 +84,7 @@ final class Sweeper {
         return Sweep.MORE;
     }
 
-    /** A compaction that filled the volume would make the journal fail. */
+    /** A compaction that filled the volume would stall the journal. */
     private boolean hasRoom(List<LiveFileMetaData> files, byte[] key, long rowBytes) throws RocksDBException {
         long baseLevel = db.getLongProperty("rocksdb.base-level");
         List<LiveFileMetaData> unmerged = at(files, 0);

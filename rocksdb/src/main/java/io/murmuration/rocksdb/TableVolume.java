@@ -1,6 +1,7 @@
 package io.murmuration.rocksdb;
 
 import java.io.File;
+import java.util.function.BooleanSupplier;
 
 /** The file system of a table. One that reports no size limits nothing. Thread-safe. */
 final class TableVolume {
@@ -32,6 +33,12 @@ final class TableVolume {
     /** Whether this much can be written, while the journal and other tables write too. */
     boolean fits(long bytes) {
         return totalBytes == 0 || directory.getUsableSpace() > bytes + Math.min(bytes, stepBytes()) / 2;
+    }
+
+    /** Returns a test for whether a compaction that begins now has lost most of the spare room of {@link #fits}. */
+    BooleanSupplier runningOut() {
+        long floor = totalBytes == 0 ? 0 : Math.min(directory.getUsableSpace(), stepBytes()) / 4;
+        return () -> directory.getUsableSpace() < floor;
     }
 
     /** RocksDB's own compactions ignore the free space, and a checkpoint keeps every file that they replace. */

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.Options;
+import org.rocksdb.RateLimiter;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** A table whose rows are overwritten on a volume that reports little free space. */
 @Tag("extended")
@@ -35,18 +40,20 @@ final class ScarceSpaceTest {
     private final Random random = new Random(1);
 
     @SuppressWarnings("serial") // never serialized
-    private final RocksDbEngine engine =
-            new RocksDbEngine(64 << 20, OpenFiles.ofProcess(), Long.MAX_VALUE, path -> new File("") {
-                @Override
-                public long getTotalSpace() {
-                    return 128 << 20;
-                }
+    private final File volume = new File("") {
+        @Override
+        public long getTotalSpace() {
+            return 128 << 20;
+        }
 
-                @Override
-                public long getUsableSpace() {
-                    return freeBytes;
-                }
-            });
+        @Override
+        public long getUsableSpace() {
+            return freeBytes;
+        }
+    };
+
+    private final RocksDbEngine engine =
+            new RocksDbEngine(64 << 20, OpenFiles.ofProcess(), Long.MAX_VALUE, path -> volume);
 
     @TempDir
     private Path folder;
@@ -122,7 +129,7 @@ final class ScarceSpaceTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aCompactionThatFoundNoSpaceMakesTheNextSnapshotReopenTheTable() throws IOException {
+    void aCompactionThatFoundNoSpaceIsOnlyPostponed() throws IOException {
         try (TableDirectory files = new TableDirectory(folder, () -> engine, null)) {
             TableFiles.Table table = files.create();
             overwrite(table);
@@ -136,13 +143,45 @@ final class ScarceSpaceTest {
             }
             assertThatThrownBy(table::compact).hasMessageContaining("cannot use the disk");
 
-            await().untilAsserted(() -> assertThatThrownBy(() -> table.makeRoom(() -> false))
-                    .hasMessageContaining("an earlier compaction"));
+            for (Path file : LocalCluster.entries(work, ".sst")) {
+                if (Files.isSymbolicLink(file)) {
+                    Files.deleteIfExists(file);
+                }
+            }
 
-            TableFiles.Table reopened = files.copyOf(checkpoint, true);
-            reopened.holds(LIVE);
-            reopened.reclaim(DiskLevel.EXHAUSTED, () -> false, size -> {});
+            assertThat(table.makeRoom(() -> false)).isTrue();
+            table.reclaim(DiskLevel.EXHAUSTED, () -> false, size -> {});
             await().until(() -> bytesOf(checkpoint) < LIVE + LENGTH);
+
+            // Each row fills a write buffer, so that writes must wait for flushes.
+            byte[] large = new byte[9 << 20];
+            random.nextBytes(large);
+            for (byte key = 0; key < 4; key++) {
+                table.write(List.of(new Row(new byte[] {key}, large)));
+            }
+            assertThat(bytesOf(table.checkpoint())).isGreaterThan(4L * large.length);
+        }
+    }
+
+    @Test
+    void aCompactionThatLosesItsRoomEndsAndDeletesItsOutput() throws RocksDBException {
+        Path slow = folder.resolve("slow");
+        try (TableEngine.Database table = engine.create(folder.resolve("table"))) {
+            table.write(rows());
+            table.checkpoint(slow);
+        }
+        List<Path> before = LocalCluster.entries(slow, ".sst");
+        try (RateLimiter speed = new RateLimiter(LIVE / 5);
+                Options options = new Options().setTargetFileSizeBase(LENGTH).setRateLimiter(speed);
+                RocksDB db = RocksDB.open(options, slow.toString())) {
+            var compaction = CompletableFuture.runAsync(new ManualCompaction(db, new TableVolume(volume))::run);
+            await().until(() -> LocalCluster.entries(slow, ".sst").size() > before.size());
+
+            freeBytes = 1 << 20;
+
+            assertThatThrownBy(compaction::join).hasMessageContaining("the rest of a compaction");
+            await().untilAsserted(
+                            () -> assertThat(LocalCluster.entries(slow, ".sst")).hasSameElementsAs(before));
         }
     }
 

@@ -25,8 +25,8 @@ public interface TableEngine extends AutoCloseable {
 
         /**
          * Leaves all compaction to {@link #sweep} if the node's reserve is exhausted, or if the engine's own might fill
-         * the volume. Returns whether that is so, until the next call. Throws if a compaction has failed, because the
-         * database must then be reopened.
+         * the volume. Returns whether that is so, until the next call. Throws if the database must be reopened after a
+         * failed compaction.
          */
         boolean conserveSpace(boolean exhausted);
 
