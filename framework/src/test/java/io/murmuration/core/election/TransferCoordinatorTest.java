@@ -59,6 +59,12 @@ final class TransferCoordinatorTest {
         return new Effect.HandOver(1, step);
     }
 
+    private static List<Effect.HandOver> transferSteps(Beats of) {
+        return of.only(Effect.HandOver.class).stream()
+                .filter(each -> !(each.step() instanceof HandOverStep.Lagging))
+                .toList();
+    }
+
     private List<Effect> step(HandOverStep step) {
         return Beats.withoutRounds(rig.election.handOver(1, step, rig.now));
     }
@@ -132,7 +138,7 @@ final class TransferCoordinatorTest {
 
         beats.pass(T.dividedBy(2), well(), N2_WELL);
 
-        assertThat(beats.only(Effect.HandOver.class)).containsExactly(says(new Chosen(N2)));
+        assertThat(transferSteps(beats)).containsExactly(says(new Chosen(N2)));
     }
 
     @Test
@@ -141,7 +147,7 @@ final class TransferCoordinatorTest {
 
         beats.pass(T, well(), N3_SHORT);
 
-        assertThat(beats.only(Effect.HandOver.class))
+        assertThat(transferSteps(beats))
                 .singleElement()
                 .extracting(Effect.HandOver::step)
                 .isInstanceOfSatisfying(
@@ -156,7 +162,7 @@ final class TransferCoordinatorTest {
 
         beats.pass(T, well(), N3_SHORT).pass(T, well(), new Says(N2, END, 9, true, 0), N3_SHORT);
 
-        assertThat(beats.only(Effect.HandOver.class)).containsExactly(says(new Chosen(N2)));
+        assertThat(transferSteps(beats)).containsExactly(says(new Chosen(N2)));
     }
 
     @Test
@@ -212,7 +218,7 @@ final class TransferCoordinatorTest {
         Beats hung = new Beats(rig).pass(T.multipliedBy(6), election -> {}, N2_WELL, N3_SHORT);
 
         assertThat(hung.when(TELL_N2).get(0)).isBetween(40L, 42L);
-        assertThat(hung.only(Effect.HandOver.class)).isEmpty();
+        assertThat(transferSteps(hung)).isEmpty();
         assertThat(hung.only(Effect.Warn.class))
                 .containsExactly(new Effect.Warn(
                         "This node's Log has not answered for 2000 ms. Check this node's disk. Transferring"
@@ -261,7 +267,7 @@ final class TransferCoordinatorTest {
         }
 
         assertThat(campaigns(beats)).isEmpty();
-        assertThat(beats.only(Effect.HandOver.class)).isEmpty();
+        assertThat(transferSteps(beats)).isEmpty();
         assertThat(beats.only(Effect.Warn.class)).isEmpty();
     }
 
@@ -310,7 +316,7 @@ final class TransferCoordinatorTest {
                 new Says(N2, END, 6, true, 0),
                 new Says(N3, END, 8, false, 0));
 
-        assertThat(beats.only(Effect.HandOver.class)).isEmpty();
+        assertThat(transferSteps(beats)).isEmpty();
         assertThat(beats.only(Effect.Warn.class)).hasSize(1);
         assertThat(rig.role()).isEqualTo(Role.LEADER);
     }
@@ -493,16 +499,30 @@ final class TransferCoordinatorTest {
     void unhealthyOrLaggingVoterWithAHigherPriorityCausesNoTransfer() {
         beats.pass(T.multipliedBy(30), well(), new Says(N2, END, 9, false, 7), new Says(N3, SHORT, 5, true, 7));
 
-        assertThat(beats.only(Effect.HandOver.class)).isEmpty();
+        assertThat(transferSteps(beats)).isEmpty();
     }
 
     @Test
     void higherPriorityVoterTakesOverOnlyAfterItsReplay() {
         beats.pass(T.multipliedBy(30), well(), N2_WELL, new Says(N3, END, 2, true, 7));
-        assertThat(beats.only(Effect.HandOver.class)).isEmpty();
+        assertThat(transferSteps(beats)).isEmpty();
 
         beats.pass(T.multipliedBy(3), well(), N2_WELL, new Says(N3, END, 9, true, 7));
-        assertThat(beats.only(Effect.HandOver.class)).containsExactly(says(new Chosen(N3)));
+        assertThat(transferSteps(beats)).containsExactly(says(new Chosen(N3)));
+    }
+
+    @Test
+    void logLearnsWhileAHealthyMemberLagsWithItsFolds() {
+        Says level = new Says(N3, END, 9, true, 0);
+        beats.pass(T.multipliedBy(8), well(), level, new Says(N2, END, 2, false, 0));
+        beats.pass(T.multipliedBy(8), well(), level, new Says(N2, SHORT, 5, true, 0));
+        beats.pass(T.multipliedBy(3), well(), level, new Says(N2, END, 5, true, 0));
+        assertThat(beats.only(Effect.HandOver.class)).isEmpty();
+
+        beats.pass(T.multipliedBy(2), well(), level, new Says(N2, END, 6, true, 0));
+        beats.pass(T.multipliedBy(2), well(), level);
+        assertThat(beats.only(Effect.HandOver.class))
+                .containsExactly(says(new HandOverStep.Lagging(true)), says(new HandOverStep.Lagging(false)));
     }
 
     @Test
@@ -526,16 +546,16 @@ final class TransferCoordinatorTest {
             beats.pass(T, well(), level, N3_SHORT);
         }
 
-        assertThat(beats.only(Effect.HandOver.class)).isEmpty();
+        assertThat(transferSteps(beats)).isEmpty();
     }
 
     @Test
     void backoffDoublesAfterEachFailedPriorityTransfer() {
         Says level = new Says(N2, END, 9, true, 7);
         for (int beat = 0; beat < 1_000; beat++) {
-            int before = beats.only(Effect.HandOver.class).size();
+            int before = transferSteps(beats).size();
             beats.pass(Beats.BEAT, well(), level, N3_SHORT);
-            if (beats.only(Effect.HandOver.class).size() > before) {
+            if (transferSteps(beats).size() > before) {
                 step(new GivenUp());
             }
         }
@@ -551,9 +571,9 @@ final class TransferCoordinatorTest {
     void priorityBackoffDoesNotDelayTheTransferOfAStalledLeader() {
         Says level = new Says(N2, END, 9, true, 7);
         for (int beat = 0; beat < 200; beat++) {
-            int before = beats.only(Effect.HandOver.class).size();
+            int before = transferSteps(beats).size();
             beats.pass(Beats.BEAT, well(), level, N3_SHORT);
-            if (beats.only(Effect.HandOver.class).size() > before) {
+            if (transferSteps(beats).size() > before) {
                 step(new GivenUp());
             }
         }
