@@ -36,6 +36,8 @@ final class SendWindow {
     private long answered;
 
     private long answeredAt;
+    /** The highest sequence number that the current target has answered, or 0. */
+    private long answeredSequence;
     /** When the first message was sent to the current target; undefined while {@link #asked} is false. */
     private long askedSince;
 
@@ -66,7 +68,13 @@ final class SendWindow {
     boolean holdsBack(CommandBacklog open) {
         return open.size() - count < GATHERED_MAX
                 && open.bytes() - bytes < CommandTracker.BATCH_BYTES_MAX
-                && (isEmpty() ? awaitsTurn(open) : crowd.isDense());
+                && (isEmpty() ? awaitsTurn(open) : crowd.isDense() && !isOldestWithheld(open));
+    }
+
+    /** A leader that answers later commands may withhold this one for long, so waiting for it is futile. */
+    private boolean isOldestWithheld(CommandBacklog open) {
+        PendingCommand oldest = open.oldest();
+        return oldest != null && oldest.timeouts > 0 && oldest.sequence < answeredSequence;
     }
 
     /** A retry neither waits nor counts, so that groups without a quorum do not keep taking the others' turns. */
@@ -117,6 +125,7 @@ final class SendWindow {
     /** Records the latency of a command's outcome. Call before {@link #release(PendingCommand)}. */
     void answered(PendingCommand command, long now) {
         timedOut = false;
+        answeredSequence = Math.max(answeredSequence, command.sequence);
         // Outcomes that arrive in one message count as one sample.
         if (asked && now != answeredAt && command.firstSentAt - askedSince >= 0) {
             tookBefore = took;
@@ -149,6 +158,7 @@ final class SendWindow {
     void releaseAll() {
         asked = false;
         took = 0;
+        answeredSequence = 0;
         for (Batch first = retries.first(); first != null; first = retries.first()) {
             release(first);
         }

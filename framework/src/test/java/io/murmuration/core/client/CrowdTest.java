@@ -51,6 +51,18 @@ class CrowdTest {
     }
 
     @Test
+    void commandsDoNotGatherBehindOneThatTheLeaderWithholds() {
+        driver.ask(LONG);
+        driver.pass(T.multipliedBy(2));
+        driver.outcome("n2", driver.sent(Propose.class), 3);
+        driver.take();
+
+        driver.ask(LONG);
+
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(4L);
+    }
+
+    @Test
     void queuedCommandsAreSentAsOneBatchWhenTheReplyArrives() {
         driver.ask(LONG);
         driver.ask(LONG);
