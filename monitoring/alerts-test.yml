@@ -238,7 +238,7 @@ tests:
           - exp_labels: {job: murmuration, instance: n1, node: n1, severity: critical}
             exp_annotations:
               summary: "Less than 10% of the data volume of n1 is free."
-              description: "The node exits when the disk is full. Free space or enlarge the volume."
+              description: "The node acknowledges no writes while the disk is full. Free space or enlarge the volume."
 
   - name: A finding moves with the leadership
     interval: 15s

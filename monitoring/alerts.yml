@@ -248,7 +248,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Less than 10% of the data volume of {{ $labels.instance }} is free."
-          description: "The node exits when the disk is full. Free space or enlarge the volume."
+          description: "The node acknowledges no writes while the disk is full. Free space or enlarge the volume."
 
       - alert: MurmurationCertificateExpiring
         expr: murmuration_certificate_expiring == 1
