@@ -137,9 +137,16 @@ public sealed interface LogMessage
     record StateMeasured(long bytes, long savedBytes) implements Local {
         public static final StateMeasured NONE = new StateMeasured(0, 0);
 
-        /** The difference of two estimates leaves out their error about what a snapshot already holds. */
+        /**
+         * The difference of two estimates leaves out their error about what a snapshot already holds. It is scaled down
+         * if that snapshot is smaller than its estimate, as with a compact serializer.
+         */
         public long growthSince(long snapshotBytes) {
-            return Math.max(0, bytes - (savedBytes == 0 ? snapshotBytes : savedBytes));
+            if (snapshotBytes == 0) {
+                return bytes;
+            }
+            long growth = Math.max(0, bytes - savedBytes);
+            return snapshotBytes < savedBytes ? (long) ((double) growth * snapshotBytes / savedBytes) : growth;
         }
     }
 

@@ -37,6 +37,11 @@ public final class DiskSpace {
     /** No state in the heap brings this much free space near the reserve, because a snapshot has at most 2 GiB. */
     private static final long ANY_STATE_BYTES = 8L << 30;
 
+    private static final long STRETCH_MAX = 32;
+
+    /** A state needs room for a few snapshots, and for growth until it is measured again. */
+    private static final long FREE_STATES_PER_STRETCH = 8;
+
     /** The parts of a data directory, each of which may have a volume of its own. */
     public enum Use {
         JOURNAL,
@@ -273,6 +278,12 @@ public final class DiskSpace {
     boolean fitsAnyState() {
         Volume volume = snapshots;
         return status.level() == DiskLevel.AMPLE && (volume.totalBytes() == 0 || volume.freeBytes() > ANY_STATE_BYTES);
+    }
+
+    /** The factor by which a state of this size may be measured less often. */
+    long measuringStretch(long stateBytes) {
+        long stretch = snapshots.freeBytes() / Math.max(1, stateBytes) / FREE_STATES_PER_STRETCH;
+        return status.level() == DiskLevel.AMPLE ? Math.max(1, Math.min(STRETCH_MAX, stretch)) : 1;
     }
 
     synchronized void snapshotFails(String group, boolean fails) {

@@ -23,7 +23,8 @@ final class GrowthWatch {
     private LogMessage.StateMeasured told = LogMessage.StateMeasured.NONE;
     private @Nullable StateSize running;
     private long measuredIndex = -1;
-    private long dueAt = Deadline.NEVER;
+    private long measuredAt;
+    private long measuredValues;
 
     // The latest estimate, and those of the snapshot in progress and of the newest one. Each is 0 if it is unknown.
     private long bytes;
@@ -41,12 +42,17 @@ final class GrowthWatch {
             tell(1);
             return Deadline.NEVER;
         }
-        if (isOutdated(state) && (dueAt == Deadline.NEVER || Deadline.due(dueAt, host.nanos()))) {
+        if (isOutdated(state) && (measuredIndex < 0 || Deadline.due(dueAt(space), host.nanos()))) {
             measure(state);
         }
         tell(space.negligibleBytes());
         // A negligible state can wait for the next health probe.
-        return running != null || (told.bytes() > 0 && isOutdated(state)) ? dueAt : Deadline.NEVER;
+        return running != null || (told.bytes() > 0 && isOutdated(state)) ? dueAt(space) : Deadline.NEVER;
+    }
+
+    private long dueAt(DiskSpace space) {
+        long stretch = measuredValues > SLICE_STEPS ? space.measuringStretch(bytes) : 1;
+        return Deadline.after(measuredAt, PAUSE_NANOS_MIN + PAUSE_NANOS_PER_VALUE * measuredValues * stretch);
     }
 
     private boolean isOutdated(AppliedState<?> state) {
@@ -66,8 +72,10 @@ final class GrowthWatch {
         running = complete ? null : size;
         bytes = complete ? size.bytes() + HeapData.storedBytes(state) : bytes;
         // The estimate of a snapshot may predate deletions, and would then hide later growth.
-        savedBytes = Math.min(savedBytes, bytes);
-        dueAt = Deadline.after(host.nanos(), PAUSE_NANOS_MIN + (complete ? PAUSE_NANOS_PER_VALUE * size.values() : 0));
+        // The first estimate stands in for that of a restored snapshot.
+        savedBytes = savedBytes == 0 ? bytes : Math.min(savedBytes, bytes);
+        measuredAt = host.nanos();
+        measuredValues = complete ? size.values() : 0;
     }
 
     private void tell(long changeMin) {
@@ -82,7 +90,7 @@ final class GrowthWatch {
     }
 
     void snapshotEnded(boolean stored) {
-        savedBytes = stored ? savingBytes : savedBytes;
+        savedBytes = stored && savingBytes > 0 ? savingBytes : savedBytes;
     }
 
     /** Forgets all estimates, as when another member's snapshot replaces the state. */

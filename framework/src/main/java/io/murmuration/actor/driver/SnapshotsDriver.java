@@ -333,7 +333,9 @@ public final class SnapshotsDriver implements Port, TableTransfers.Owner {
     private void endSave(boolean failed) {
         if (nextSnapshot != null) {
             nextSnapshot.endSave();
-            nextSnapshot.space().snapshotFails(replica.group(), failed);
+            // Entities on disk need the remaining space to write their deletions.
+            boolean inHeap = tables == null || !tables.streamsState();
+            nextSnapshot.space().snapshotFails(replica.group(), failed && inHeap);
         }
     }
 

@@ -4,7 +4,6 @@ import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.spi.StateWrapper;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.Buffer;
@@ -34,25 +33,14 @@ public final class StateSize {
     /** A deeper state may have cycles, so it is measured again with each object counted once. */
     private static final int DEPTH_MAX = 200;
 
-    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
-        @Override
-        protected List<Field> computeValue(Class<?> type) {
-            List<Field> fields = new ArrayList<>();
-            for (Class<?> at = type; at != null && holdsData(at); at = at.getSuperclass()) {
-                for (Field field : at.getDeclaredFields()) {
-                    if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-                            && field.trySetAccessible()) {
-                        fields.add(field);
-                    }
-                }
-            }
-            return fields;
-        }
-    };
-
     private final @Nullable Object state;
     private final ArrayDeque<Iterator<?>> path = new ArrayDeque<>();
     private @Nullable Set<Object> seen;
+    private final Set<Object> shared = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The length of the path from which each object counts once, because it may be stored as a reference. */
+    private int sharedFrom = Integer.MAX_VALUE;
+
     private long bytes;
     private long values;
 
@@ -85,6 +73,7 @@ public final class StateSize {
                 seen = Collections.newSetFromMap(new IdentityHashMap<>());
                 bytes = 0;
                 values = 0;
+                shared.clear();
                 path.clear();
                 enter(state);
             }
@@ -106,6 +95,7 @@ public final class StateSize {
     }
 
     private void visit(@Nullable Object value) throws IllegalAccessException {
+        sharedFrom = path.size() < sharedFrom ? Integer.MAX_VALUE : sharedFrom;
         values++;
         bytes += VALUE_BYTES;
         if (value instanceof String text) {
@@ -116,9 +106,17 @@ public final class StateSize {
             enter(number.unscaledValue());
         } else if (value != null
                 && !(value instanceof Number || value instanceof Enum<?>)
-                && (seen == null || seen.add(value))) {
+                && (seen == null || seen.add(value))
+                && !isRepeated(value)) {
             visitParts(value);
         }
+    }
+
+    private boolean isRepeated(Object value) {
+        if (StoredFields.of(value.getClass()).mayShare()) {
+            sharedFrom = Math.min(sharedFrom, path.size() + 1);
+        }
+        return sharedFrom != Integer.MAX_VALUE && !shared.add(value);
     }
 
     private void visitParts(Object value) throws IllegalAccessException {
@@ -147,7 +145,7 @@ public final class StateSize {
             bytes += buffer.limit();
         } else {
             List<@Nullable Object> parts = new ArrayList<>();
-            for (Field field : FIELDS.get(value.getClass())) {
+            for (Field field : StoredFields.of(value.getClass()).fields()) {
                 bytes += field.getName().length();
                 parts.add(field.get(value));
             }
@@ -157,11 +155,5 @@ public final class StateSize {
 
     private void enter(@Nullable Object value) {
         path.push(Collections.singleton(value).iterator());
-    }
-
-    /** The JDK's fields are closed, and those of an actor reference lead to its whole system. */
-    private static boolean holdsData(Class<?> type) {
-        String name = type.getName();
-        return !name.startsWith("java.") && (!name.startsWith("org.apache.pekko.") || name.contains("ByteString"));
     }
 }

@@ -2,6 +2,13 @@ package io.murmuration.core.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +27,35 @@ class StateSizeTest {
     private static long growthTo(Map<String, List<String>> next) {
         return StateSize.of(new Notes(1_000, next)).bytes()
                 - StateSize.of(new Notes(1, Map.of("a", List.of("one")))).bytes();
+    }
+
+    @JsonIgnoreProperties("named")
+    private record Cached(
+            @JsonIgnore String cache,
+            String named,
+            @JsonBackReference String parent,
+            @JsonIgnore(false) String kept) {}
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
+    private record Catalog(String text) {}
+
+    private record Order(
+            @JsonSerialize(using = ToStringSerializer.class) List<String> catalog) {}
+
+    @Test
+    void ignoredFieldsDoNotCount() {
+        assertThat(StateSize.of(new Cached("aa", "bb", "cc", "d")).bytes())
+                .isEqualTo(StateSize.of(new Cached("", "", "", "")).bytes() + 1);
+    }
+
+    @Test
+    void onlyObjectsThatMayBeStoredAsReferencesCountOnce() {
+        List<String> plain = List.of("x".repeat(1_000));
+        Catalog catalog = new Catalog(plain.get(0));
+        assertThat(StateSize.of(List.of(catalog, catalog, plain, plain)).bytes())
+                .isBetween(3_000L, 3_100L);
+        assertThat(StateSize.of(List.of(new Order(plain), new Order(plain))).bytes())
+                .isBetween(1_000L, 1_100L);
     }
 
     @Test
