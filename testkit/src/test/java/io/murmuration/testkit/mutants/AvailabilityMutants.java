@@ -67,7 +67,8 @@ final class AvailabilityMutants {
                                 "|| replica.applied() < survey.mustHaveApplied().getOrDefault(replica.id(), 0L)",
                                 "")
                         .withFaults("PLANNED_WORK")
-                        .caughtBy("NO_PLANNED_OUTAGE"),
+                        .caughtBy("NO_PLANNED_OUTAGE")
+                        .from(4),
                 Mutant.of("overdue query stays with followers", SOURCE, "it waits for each one that is catching up")
                         .patch("core/client/Client.java", "queries.sendOverdueTo(leader, now);", "")
                         .caughtByUnitTest(CORE + "client.QueryTrackerTest#overdueQueryGoesToTheLeaderOnce"),

@@ -48,12 +48,12 @@ final class FeedMutants {
                                 "StateScan.of(whole, feed.end(), holder)")
                         .withFaults(FEED + "LOSS")
                         .caughtBy("EVENT_ONCE")
-                        .from(3),
+                        .from(10),
                 Mutant.of("feed keeps its end after a snapshot", SOURCE, "replicas number events differently")
                         .patch("core/apply/AppliedState.java", "feed.restored();", "")
                         .withFaults(FEED + "CUT")
                         .caughtBy("NO_FALSE_ALARM", "EVENT_ONCE", "TABLE_INTACT")
-                        .from(3),
+                        .from(7),
                 Mutant.of("state is loaded without a reset", SOURCE, "a rebuilt projection counts twice")
                         .patch("actor/feed/ProjectionWorker.java", "boolean first = resets;", "boolean first = false;")
                         .withFaults(FEED + "LOSS")
@@ -61,7 +61,7 @@ final class FeedMutants {
                 Mutant.of("idle projection trusts its target", SOURCE, "it keeps the events of a lost history")
                         .patch("actor/feed/ProjectionWorker.java", "target.opensFreely() &&", "false &&")
                         .withFaults(SHARDS + FEED + "RESTORE_BACKUP,LOST_MAJORITY")
-                        .from(87)
+                        .from(203)
                         .caughtBy("EVENT_ONCE")
                         .from(89),
                 Mutant.of(

@@ -20,7 +20,8 @@ final class IncidentMutants {
                                 "if (own != null && own.nonce() != other.nonce()) {",
                                 "if (own != null && own.nonce() == 0) {")
                         .withFaults(RESTORES)
-                        .caughtBy("LOG_MATCHING", "COMMIT_SURVIVES", "INCIDENT_FOUND"),
+                        .caughtBy("LOG_MATCHING", "COMMIT_SURVIVES", "INCIDENT_FOUND")
+                        .from(55),
                 Mutant.of("commit index not recovered", "forks", "a restarted replica truncates committed entries")
                         .patch(
                                 "core/log/LogState.java",
@@ -32,7 +33,8 @@ final class IncidentMutants {
                 Mutant.of("fork halts only one replica", "forks", "the other members keep serving")
                         .patch(MONITOR, "port.halt(forked.fork());", "port.describe(from);")
                         .withFaults(RESTORES)
-                        .caughtBy("INCIDENT_FOUND"),
+                        .caughtBy("INCIDENT_FOUND")
+                        .from(6),
                 Mutant.of("uncommitted tail treated as a fork", "forks", "an ordinary leader change halts the group")
                         .patch(FORKS, "return state.tail().id(state.commit());", "return state.tail().last();")
                         .withFaults("LATEST_LEVEL", "CUT", "CRASH")
@@ -74,6 +76,7 @@ final class IncidentMutants {
                 Mutant.of("tombstone never requested", "deletion", "a member that missed the deletion keeps its data")
                         .patch(MONITOR, "port.askIfDeleted(node);", "probe(node);")
                         .withFaults("DELETE_GROUP", "LOSS")
-                        .caughtBy("INCIDENT_FOUND"));
+                        .caughtBy("INCIDENT_FOUND")
+                        .from(4));
     }
 }

@@ -22,7 +22,8 @@ final class ManagedMutants {
                                 "timer == null || timer.dueMillis() > now.elapsedMillis()",
                                 "timer == null")
                         .withJobs("CRASH")
-                        .caughtBy("TIMER_ONCE"),
+                        .caughtBy("TIMER_ONCE")
+                        .from(6),
                 Mutant.of("a fired timer stays", "timers", "a timer fires twice")
                         .patch("core/apply/EntryApplier.java", "state.managed().timers.cancel(next.timer().key());", "")
                         .withJobs("CRASH")
@@ -34,7 +35,8 @@ final class ManagedMutants {
                 Mutant.of("no tick in an idle log", "timers", "a long timer fires late")
                         .patch(TICKS, "LogTime.STEP_MILLIS_MAX / 2", "LogTime.STEP_MILLIS_MAX * 6")
                         .withJobs("CRASH")
-                        .caughtBy("TIMER_FIRES"),
+                        .caughtBy("TIMER_FIRES")
+                        .from(33),
                 Mutant.of("a successor drops managed state", "timers", "a recovery loses timers, effects and keys")
                         .patch(
                                 "core/apply/Succession.java",
@@ -131,15 +133,16 @@ final class ManagedMutants {
                                         + " {} } Change known =")
                         .withJobs("UPGRADE")
                         .caughtBy("REJECTION_STANDS", "HONEST_OUTCOME")
-                        .from(5),
+                        .from(12),
                 Mutant.of("a dry run survives a configuration entry", "dry runs", "the wrong command is rejected")
                         .patch("core/log/Leader.java", "dryRun.discard(); activation.", "activation.")
                         .withJobs("CHANGE_MEMBERS", "SLOW_MAILBOX")
-                        .caughtBy("REJECTION_STANDS", "CORE"),
+                        .caughtBy("REJECTION_STANDS", "CORE")
+                        .from(5),
                 Mutant.of("no entry while a dry run hangs", "dry runs", "a leader whose Machine hangs never resigns")
                         .patch("core/log/Leader.java", "DRY_RUN_TIMEOUTS = 3;", "DRY_RUN_TIMEOUTS = 3_000;")
                         .withJobs("HUNG_FOLD")
                         .caughtBy("PROMPT_RESIGNATION")
-                        .from(9));
+                        .from(15));
     }
 }

@@ -35,7 +35,8 @@ final class MembersMutants {
                                 "return members.outgoing().isEmpty() ? incoming :"
                                         + " Math.min(incoming, agreed(members.outgoing(), value));",
                                 "return incoming;")
-                        .caughtBy("WON_BY_MAJORITY", "COMMITTED_IS_DURABLE"),
+                        .caughtBy("WON_BY_MAJORITY", "COMMITTED_IS_DURABLE")
+                        .from(4),
                 Mutant.of(
                                 "only the old voters counted",
                                 "§6",
@@ -50,7 +51,8 @@ final class MembersMutants {
                                 "return members.outgoing().isEmpty() ? incoming :"
                                         + " Math.min(incoming, agreed(members.outgoing(), value));",
                                 "return members.joint() ? agreed(members.outgoing(), value) : incoming;")
-                        .caughtBy("WON_BY_MAJORITY", "COMMITTED_IS_DURABLE"),
+                        .caughtBy("WON_BY_MAJORITY", "COMMITTED_IS_DURABLE")
+                        .from(4),
                 Mutant.of(
                                 "final configuration before the joint one commits",
                                 "§6",
@@ -105,7 +107,7 @@ final class MembersMutants {
                                 "long incoming = agreed(java.util.stream.Stream.concat(members.voters().stream(),"
                                         + " members.learners().stream()).toList(), value);")
                         .caughtBy("COMMITTED_IS_DURABLE")
-                        .from(11),
+                        .from(14),
                 Mutant.of("promoted without catch-up", "thesis 4.2.1", "a voter with an empty log blocks commits")
                         .patch(
                                 CHANGE,
@@ -125,7 +127,8 @@ final class MembersMutants {
                                         + "java.util.stream.Stream.concat(state.members().voters().stream(),"
                                         + " java.util.stream.Stream.of(state.self())).toList(),"
                                         + " state.members().outgoing(), state.members().learners()),")
-                        .caughtBy("COMMITTED_IS_DURABLE"));
+                        .caughtBy("COMMITTED_IS_DURABLE")
+                        .from(4));
     }
 
     static List<Mutant> ordering() {

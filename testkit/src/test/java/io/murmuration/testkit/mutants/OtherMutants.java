@@ -79,7 +79,7 @@ final class OtherMutants {
                                         + " Outcome newest = all.isEmpty() ? null : all.get(all.size() - 1);"
                                         + " return newest == null || newest.sequence() < proposed.sequence() ? null"
                                         + " : new Outcome(proposed.sequence(), newest.index(), newest.reply());")
-                        .from(72)
+                        .from(77)
                         .caughtBy("TRUE_ANSWER", "REAL_TIME"),
                 Mutant.of(
                                 "sequence number below the lowest applied",

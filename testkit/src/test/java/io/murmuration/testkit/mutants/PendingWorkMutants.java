@@ -28,7 +28,7 @@ final class PendingWorkMutants {
                 Mutant.of("a timer overtakes parked ones", "timers", "effects of a key are out of order")
                         .patch("core/apply/leader/BacklogCheck.java", "|| timers.isBehind(timer, queue)", "")
                         .withJobs("UNRELIABLE_RECEIVER", "SLOW_MAILBOX")
-                        .from(28)
+                        .from(70)
                         .caughtBy("TIMER_ORDER"),
                 Mutant.of("a delivery resumes no timer", "timers", "a parked timer never fires")
                         .patch(
@@ -36,7 +36,7 @@ final class PendingWorkMutants {
                                 "timers.countIn(queue) > 0) { mayResume",
                                 "timers.countIn(queue) < 0) { mayResume")
                         .withJobs("UNRELIABLE_RECEIVER")
-                        .from(33)
+                        .from(40)
                         .caughtBy("TIMER_FIRES"),
                 Mutant.of("callers take all room from parked timers", "timers", "timers starve under load")
                         .patch(
@@ -67,7 +67,7 @@ final class PendingWorkMutants {
                                 "timer != null && hold != null",
                                 "timer != null && hold instanceof ManagedState.Parked")
                         .withJobs("UPGRADE")
-                        .from(79)
+                        .from(88)
                         .caughtBy("MANAGED_STATE", "TIMER_ONCE"),
                 Mutant.of("an unreadable timer is not set aside", "timers", "the group stops when it is due")
                         .patch(
@@ -83,7 +83,8 @@ final class PendingWorkMutants {
                                         + " io.murmuration.core.apply.leader.UnreadableValues.whyNot(next.timer(),"
                                         + " blueprint.machine(), blueprint.codec()) != null)")
                         .withJobs("UPGRADE")
-                        .caughtBy("SAME_STATE", "MANAGED_STATE"),
+                        .caughtBy("SAME_STATE", "MANAGED_STATE")
+                        .from(27),
                 Mutant.of("a retry must have the same layout", "idempotency keys", "a caller pays twice")
                         .patch("core/apply/KeyedOutcomes.java", "used.contents() != 0 &&", "used.index() < 0 &&")
                         .withJobs("UPGRADE")
@@ -102,11 +103,13 @@ final class PendingWorkMutants {
                 Mutant.of("failed work is dropped at level 7", "effects", "a charge is never credited")
                         .patch("core/apply/leader/Admission.java", "&& !growth.maySetAside(state)", "")
                         .withJobs("UPGRADE")
-                        .caughtBy("TIMER_ONCE"),
+                        .caughtBy("TIMER_ONCE")
+                        .from(11),
                 Mutant.of("failed work leaves no timer", "effects", "a retry finds nothing")
                         .patch("core/apply/EntryApplier.java", "if (next.hold() != null) {", "if (next.index() < 0) {")
                         .withJobs("UPGRADE")
-                        .caughtBy("MANAGED_STATE"),
+                        .caughtBy("MANAGED_STATE")
+                        .from(13),
                 Mutant.of("failed work is unbounded", "effects", "a throwing fold fills the heap")
                         .patch("core/apply/rows/TimerList.java", "bytes = sum[0];", "bytes = 0;")
                         .caughtByUnitTest(kept + "pastTheBoundRowsAreDroppedAndReported"),

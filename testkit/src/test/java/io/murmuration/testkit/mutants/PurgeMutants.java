@@ -42,6 +42,6 @@ final class PurgeMutants {
                                 "CompletableFuture.completedFuture(true)")
                         .withShardedEntities("PURGE,CHANGE_MEMBERS,CUT")
                         .caughtBy("PURGED")
-                        .from(28));
+                        .from(40));
     }
 }

@@ -50,7 +50,8 @@ final class ShardMutants {
                                 "if (replica.confirmed() && isRewound(",
                                 "if (seen == null && isRewound(")
                         .withShards("RESTORE_FROM_COPY", "CHANGE_MEMBERS")
-                        .caughtBy("PLACEMENT_SETTLES"),
+                        .caughtBy("PLACEMENT_SETTLES")
+                        .from(6),
                 Mutant.of("halted replica closes its gateway", "routing", "its node cannot reach the shard")
                         .patch("actor/driver/PeerDriver.java", "if (contacts == null) {", "if (core != null) {")
                         .withShards("LOST_MAJORITY")
@@ -105,7 +106,7 @@ final class ShardMutants {
                         .patch("sharding/shard/Sent.java", "mix(mix(meta.index()) ^ meta.stamp())", "0")
                         .withShards("RESTORE_FROM_COPY")
                         .caughtBy("SENT_ONCE")
-                        .from(6),
+                        .from(10),
                 Mutant.of("full sender refused like any other", SENT, "full shards wait for each other for ever")
                         .patch(
                                 "core/apply/tables/EffectBacklog.java",

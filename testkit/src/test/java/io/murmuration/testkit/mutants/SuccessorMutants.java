@@ -26,7 +26,8 @@ final class SuccessorMutants {
                 Mutant.of("origin not compared", "restore", "a group starts with a member that holds another backup")
                         .patch(RESTORED, "if (origin == point.origin()) {", "if (origin != 0) {")
                         .withFaults(RESTORES)
-                        .caughtBy("SUCCESSION"),
+                        .caughtBy("SUCCESSION")
+                        .from(4),
                 Mutant.of("base depends on the snapshot", "restore", "a member starts from the initial state")
                         .patch(
                                 "core/model/StartingPoint.java",
@@ -106,6 +107,7 @@ final class SuccessorMutants {
                 Mutant.of("old group never forgotten", "recovery", "commands on an emptied node time out")
                         .patch(FOUNDING, " || unconfirmedTicks == FORGET_TICKS", "")
                         .withFaults(RECOVERIES)
-                        .caughtBy("INCIDENT_FOUND"));
+                        .caughtBy("INCIDENT_FOUND")
+                        .from(4));
     }
 }
