@@ -315,6 +315,8 @@ public final class ElasticPool extends AbstractExecutorService {
             if (!started) {
                 started = true;
             }
+            // JDK 17 can leave the pool as a worker's blocker, so a task that blocks would look like an idle worker.
+            LockSupport.setCurrentBlocker(null);
             try {
                 work.run();
             } catch (Throwable failure) {

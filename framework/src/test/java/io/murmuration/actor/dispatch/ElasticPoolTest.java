@@ -13,8 +13,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +78,29 @@ final class ElasticPoolTest {
         }
         assertThat(pool.parallelism()).isEqualTo(2);
         assertThat(CompletableFuture.runAsync(() -> {}, pool)).succeedsWithin(LONG);
+    }
+
+    @Test
+    void growsPastAThreadThatIsStillMarkedAsIdle() {
+        ElasticPool pool = pool(1_024, Long.MAX_VALUE);
+        Object monitor = new Object();
+        pool.execute(this::block);
+        await().atMost(LONG).until(() -> held.get() == 1);
+
+        synchronized (monitor) {
+            pool.execute(() -> {
+                pool.execute(() -> {
+                    held.incrementAndGet();
+                    synchronized (monitor) {
+                        held.decrementAndGet();
+                    }
+                });
+                LockSupport.setCurrentBlocker(ForkJoinTask.getPool());
+            });
+            await().atMost(LONG).until(() -> held.get() == 2);
+
+            checkUntil(pool, CompletableFuture.runAsync(() -> {}, pool)::isDone);
+        }
     }
 
     @Test
