@@ -74,6 +74,16 @@ public final class TableDirectory implements TableFiles {
     }
 
     @Override
+    public long freeBytes() {
+        // The directory is created with its first table.
+        var existing = directory.toAbsolutePath().toFile();
+        while (existing != null && !existing.exists()) {
+            existing = existing.getParentFile();
+        }
+        return existing == null || existing.getTotalSpace() == 0 ? Long.MAX_VALUE : existing.getUsableSpace();
+    }
+
+    @Override
     public Table create() {
         return perform(() -> open(null, work -> engine().create(work)));
     }

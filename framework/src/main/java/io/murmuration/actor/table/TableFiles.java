@@ -47,6 +47,11 @@ public interface TableFiles extends AutoCloseable {
         void close();
     }
 
+    /** The free space of the volume, or {@link Long#MAX_VALUE} if it is unknown. */
+    default long freeBytes() {
+        return Long.MAX_VALUE;
+    }
+
     Table create();
 
     /** Opens a copy of a checkpoint. One that is missing counts as corrupt. */

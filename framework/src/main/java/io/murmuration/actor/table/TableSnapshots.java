@@ -134,9 +134,8 @@ public final class TableSnapshots implements AutoCloseable {
         }
         WorkingTable disk = (WorkingTable) table.backing();
         if (disk != null) {
-            if (!damage.exists() && !disk.makeRoom(this::isPinned)) {
-                throw new Codec.CodecException(
-                        "the data volume has no room until a transfer, backup or scan releases its files", null);
+            if (!damage.exists()) {
+                SnapshotRoom.require(files, disk, table, this::isPinned);
             }
             // First, so that the changes leave the heap even if the rest cannot be encoded.
             disk.write(table);

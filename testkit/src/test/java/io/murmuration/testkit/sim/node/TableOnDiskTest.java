@@ -8,6 +8,7 @@ import io.murmuration.actor.SnapshotsMessage;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.table.ChangesBudget;
 import io.murmuration.actor.table.ChunkReader;
+import io.murmuration.actor.table.TableFiles;
 import io.murmuration.actor.table.TableImport;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.Blueprint;
@@ -46,6 +47,7 @@ import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.testkit.sim.disk.SimDisk;
 import io.murmuration.testkit.sim.model.SimCodec;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +73,7 @@ final class TableOnDiskTest {
             .build();
     private final SimCodec codec = new SimCodec(null, List.of(), true);
     private boolean headsAreUnreadable;
+    private long freeBytes;
 
     private final TableSnapshots.Heads heads = new TableSnapshots.Heads() {
         @Override
@@ -93,10 +96,14 @@ final class TableOnDiskTest {
     private final TableSnapshots snapshots = replica(budget);
 
     private TableSnapshots replica(ChangesBudget shared) {
+        return replica(shared, new SimDisk().tables().open());
+    }
+
+    private TableSnapshots replica(ChangesBudget shared, TableFiles files) {
         return new TableSnapshots(
                 new TableSnapshots.Settings(folds.initial(), codec, shared, 1 << 20, 0, rows -> {}),
                 heads,
-                new SimDisk().tables().open(),
+                files,
                 Heap.UNLIMITED);
     }
 
@@ -132,6 +139,45 @@ final class TableOnDiskTest {
         assertThat(machine.snapshotEnded(1, true)).contains(new Effect.Continue());
         machine.slice();
         assertThat(machine.state().find("b")).contains(2);
+    }
+
+    private TableFiles scarceFiles() {
+        TableFiles files = new SimDisk().tables().open();
+        return (TableFiles) Proxy.newProxyInstance(
+                TableFiles.class.getClassLoader(),
+                new Class<?>[] {TableFiles.class},
+                (proxy, method, args) -> method.getName().equals("freeBytes") ? freeBytes : method.invoke(files, args));
+    }
+
+    @Test
+    void aSnapshotBeginsOnlyIfItsCompressedChangesFit() {
+        TableSnapshots tables = replica(new ChangesBudget(64 << 20), scarceFiles());
+        Machine<Entities<Integer>> machine = machine(tables);
+        for (int index = 1; index <= 2_000; index++) {
+            UUID noise = UUID.nameUUIDFromBytes(new byte[] {(byte) index, (byte) (index >> 8)});
+            machine.committed(List.of(put(index, "a".repeat(150) + noise, 1)), false);
+        }
+        Image<?> image = machine.appliedState().image();
+
+        for (long free : new long[] {0, 260 << 10}) {
+            freeBytes = free;
+            assertThatThrownBy(() -> tables.encode(image))
+                    .isInstanceOf(Codec.CodecException.class)
+                    .hasMessageContaining("remove other files");
+        }
+
+        freeBytes = 360 << 10;
+        assertThat(TableEnvelope.of(tables.encode(image)).rows()).isEqualTo(2_000);
+    }
+
+    @Test
+    void aSnapshotOfChangesThatFillTheHeapIsTriedWithoutRoom() {
+        TableSnapshots tables = replica(budget, scarceFiles());
+        Machine<Entities<Integer>> machine = machine(tables);
+        machine.committed(List.of(put(1, "a", 1)), false);
+
+        assertThat(TableEnvelope.hasSource(tables.encode(machine.appliedState().image())))
+                .isTrue();
     }
 
     @Test
