@@ -285,6 +285,20 @@ final class StopRuleTest {
     }
 
     @Test
+    void stalledVotersThatHoldEachOtherAreToldTheWayOut() {
+        group("g", "n1", "n2", "n3");
+        finding(replica("n3"), "STALLED", "n3");
+        assertThat(blockers("n2").get(0).sentence()).endsWith("n3 is stalled or not caught up.");
+
+        finding(replica("n2"), "STALLED", "n2");
+        assertThat(blockers("n2").get(0).sentence()).contains("restart n2 despite this refusal");
+        assertThat(blockers("n1").get(0).sentence()).doesNotContain("despite");
+
+        down("n3");
+        assertThat(blockers("n2").get(0).sentence()).doesNotContain("despite");
+    }
+
+    @Test
     void aFindingThatARestartMayCureBlocksNothing() {
         group("g", "n1", "n2", "n3");
         finding(replica("n1"), "EFFECT_FAILING", "n1");

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * nothing from it now. What the reports do not show counts against the stop. A pure function of one {@link Survey}.
  */
 public final class StopRule {
+    private static final String BEHIND = "is stalled or not caught up";
 
     /**
      * One round of requests.
@@ -300,7 +301,24 @@ public final class StopRule {
                             + (others.size() - faults.size())
                             + (others.size() < needed
                                     ? ". Grow it to three voters, or accept an outage."
-                                    : ": " + list(faults) + "."));
+                                    : ": " + list(faults) + "." + wayOut(leading, others, needed)));
+        }
+
+        /**
+         * Advises stalled voters that hold each other. The stop stays refused, because the reports do not show whether
+         * a stalled voter will go on storing the log.
+         */
+        private String wayOut(ReplicaReport leading, List<String> others, int needed) {
+            long following = others.stream()
+                    .map(voter -> fault(leading, voter))
+                    .filter(fault -> fault == null || fault.equals(BEHIND))
+                    .count();
+            return following >= needed && BEHIND.equals(fault(leading, node))
+                    ? " " + node + " is behind too. Wait if they are catching up. If \"murmuration explain\" reports"
+                            + " a stuck fold on each, and this is the only reason, follow its remedy and restart "
+                            + node + " despite this refusal. Let it catch up before the next node. No committed"
+                            + " command is lost, but the group may pause until then."
+                    : "";
         }
 
         /**
@@ -382,7 +400,7 @@ public final class StopRule {
                     || replica.applied() < survey.mustHaveApplied().getOrDefault(replica.id(), 0L)
                     || replica.behind().contains(voter)
                     || leading.behind().contains(voter);
-            return behind ? "is stalled or not caught up" : null;
+            return behind ? BEHIND : null;
         }
 
         private Blocker blocked(Reason reason, String sentence) {
