@@ -392,6 +392,11 @@ public final class Explainer {
                     waiting + "this leader folds commands in a dry run before it logs them, and some are queued. If"
                             + " nothing else is reported, the folds are too slow for the load."
                             + TableExplainer.slowFolds(replies.table()));
+        } else if (replies.node().equals(asked) && replies.node().equals(gateway.leader())) {
+            group(
+                    Kind.NOT_ANSWERED,
+                    waiting + "this node leads, and has not completed it yet. If nothing else is reported, reduce the"
+                            + " load, or check the CPU load and the duration of the folds.");
         } else if (asked != null) {
             group(
                     Kind.NOT_ANSWERED,

@@ -14,6 +14,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.PeerNotices;
+import io.murmuration.core.model.text.Printable;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -186,6 +187,27 @@ final class ManagedExplainerTest {
         copyingMillis = -1;
         situation.gateway = new ClientView(1, 300, 1 << 20, 2_000_000_000, "n1", null, "n1", null);
         assertThat(only(Kind.NOT_ANSWERED)).contains("in a dry run").doesNotContain("has not responded");
+    }
+
+    @Test
+    void aLeaderDoesNotReferToItself() {
+        situation.gateway = new ClientView(1, 300, 1 << 20, 2_000_000_000, "n1", null, "n1", null);
+        assertThat(only(Kind.NOT_ANSWERED)).contains("this node leads").doesNotContain("Run explain");
+    }
+
+    @Test
+    void unreadableValuesNameTheSimplestRemedyFirstAndOnlyWhatCanBeDiscarded() {
+        String error = Printable.of("a Event: unknown field\n at byte 10. Add an alias.");
+        assertThat(new UnreadableValues.Counts(0, 0, 1, 1, error).sentence())
+                .contains("Deploy the release that wrote them")
+                .endsWith("unknown field at byte 10. Add an alias.")
+                .doesNotContain("discard");
+        assertThat(new UnreadableValues.Counts(1, 0, 0, 0, error).sentence())
+                .contains("murmuration timers")
+                .doesNotContain("murmuration effects");
+        assertThat(new UnreadableValues.Counts(0, 1, 0, 0, error).sentence())
+                .contains("murmuration effects")
+                .doesNotContain("murmuration timers");
     }
 
     @Test

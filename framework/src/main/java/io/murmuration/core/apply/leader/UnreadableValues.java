@@ -70,10 +70,15 @@ public final class UnreadableValues {
         /** {@return the problem and its remedy} */
         public String sentence() {
             return "This release cannot read stored values (timers " + timers + ", effects " + effects
-                    + ", replies of idempotency keys " + replies + ", events " + events + "), such as " + example
-                    + ". Deploy the release that wrote them on this node, or another that reads them, before you"
-                    + " restart other nodes. " + Remedy.command("timers")
-                    + " and " + Remedy.command("effects") + " list the pending ones, and can discard them.";
+                    + ", replies of idempotency keys " + replies + ", events " + events
+                    + "). Deploy the release that wrote them on this node, or another that reads them, before you"
+                    + " restart other nodes." + discarding("timers", timers) + discarding("effects", effects)
+                    + " The first was " + example.replace(Printable.of("\n "), " ")
+                    + (example.endsWith(".") ? "" : ".");
+        }
+
+        private static String discarding(String kind, int count) {
+            return count == 0 ? "" : " " + Remedy.command(kind) + " lists the " + kind + ", and can discard them.";
         }
     }
 
