@@ -294,6 +294,12 @@ final class SeedSearchTest {
         }
     }
 
+    /** A node is restored from a copy, and two leaders of one term then fire the same timer at the same index. */
+    @Test
+    void equalEntriesOfAForkAreToldApartByTheirTimes() throws InterruptedException {
+        search(820_375, 820_375, "--machine", "ALL");
+    }
+
     /** Runs what {@code testkit/simulate --seeds FIRST..LAST OPTIONS} runs, and returns the totals. */
     private static Report search(long first, long last, String... options) throws InterruptedException {
         CommandLine line = Simulate.commandLine();

@@ -42,25 +42,20 @@ public final class LeaderFolds {
     }
 
     /** After a fork, an index and a term do not identify an entry. */
-    private record Position(@Nullable UUID group, EntryId id, Payload payload) {
+    private record Position(@Nullable UUID group, EntryId id, long timeMillis, Payload payload) {
         @Override
         public int hashCode() {
             return id.hashCode();
         }
     }
 
-    void admitted(SimNode leader, Payload payload, Evaluation fold) {
-        folds.put(
-                new Position(
-                        leader.groupId(),
-                        new EntryId(fold.meta().index(), fold.meta().term()),
-                        payload),
-                fold);
+    void admitted(SimNode leader, Entry proposed, Payload payload, Evaluation fold) {
+        folds.put(new Position(leader.groupId(), proposed.id(), proposed.timeMillis(), payload), fold);
     }
 
     /** Returns the fold of an entry, and reports it to the checkers if no other node has committed it before. */
     Evaluation committed(SimNode node, Entry entry) {
-        Position position = new Position(node.groupId(), entry.id(), entry.payload());
+        Position position = new Position(node.groupId(), entry.id(), entry.timeMillis(), entry.payload());
         Evaluation fold = folds.get(position);
         if (fold == null) {
             throw Invariant.LOGGED_RESULT.violatedBy(

@@ -49,6 +49,7 @@ final class ResultChecker implements FoldInterceptor {
     private final SimNode node;
     private final Environment environment;
     private final Map<Long, Evaluation> dryRun = new HashMap<>();
+    private List<Entry> proposed = List.of();
 
     /** The folds of the committed entries that the replica has yet to apply. */
     private final NavigableMap<Long, Evaluation> expected = new TreeMap<>();
@@ -113,6 +114,10 @@ final class ResultChecker implements FoldInterceptor {
         return result;
     }
 
+    void dryRunRequested(DryRun request) {
+        proposed = request.entries();
+    }
+
     void dryRunEnded(DryRun.Result result) {
         result.replaced().forEach((index, payload) -> {
             SchemaChange change = payload.unevaluated() instanceof Payload.SchemaChanged changed
@@ -130,7 +135,8 @@ final class ResultChecker implements FoldInterceptor {
                                     1,
                                     fold.meta().version()));
                 }
-                environment.leaderFolds().admitted(node, payload, fold.leadingTo(after));
+                Entry entry = proposed.get((int) (index - proposed.get(0).index()));
+                environment.leaderFolds().admitted(node, entry, payload, fold.leadingTo(after));
             } else if (change != null && change.step() == SchemaChange.Step.UPGRADE_FAILED) {
                 environment.checked(
                         () -> failUnlessOutdated(change.detail(), new IllegalStateException(change.detail())));

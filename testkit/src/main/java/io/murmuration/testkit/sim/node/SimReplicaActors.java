@@ -293,6 +293,9 @@ final class SimReplicaActors implements ElectionDriver.FailureDetector {
             machineDriver.start();
             node.host().memoryChecker().started(machine);
         } else if (to == ActorKind.MACHINE) {
+            if (results != null && message instanceof MachineMessage.RunDry dry) {
+                results.dryRunRequested(dry.request());
+            }
             machineDriver.receive((MachineMessage) message);
             node.host().memoryChecker().check(node, machine);
             if (results != null) {
