@@ -82,7 +82,8 @@ final class LogState {
 
     /** What this node announces to each leader; see {@link CapabilityAnnouncement}. */
     Set<String> announcement() {
-        return disk.level() == DiskLevel.AMPLE
+        // An empty announcement is never sent, so it could not withdraw a disk level.
+        return disk.level() == DiskLevel.AMPLE || announcement.isEmpty()
                 ? announcement
                 : CapabilityAnnouncement.withDisk(announcement, disk.level());
     }

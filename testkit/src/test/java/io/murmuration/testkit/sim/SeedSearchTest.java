@@ -300,6 +300,11 @@ final class SeedSearchTest {
         search(820_375, 820_375, "--machine", "ALL");
     }
 
+    @Test
+    void aMemberWithNothingElseToAnnounceDoesNotCountAsFullForEver() throws InterruptedException {
+        search(821_026, 821_026, "--machine", "ALL");
+    }
+
     /** Runs what {@code testkit/simulate --seeds FIRST..LAST OPTIONS} runs, and returns the totals. */
     private static Report search(long first, long last, String... options) throws InterruptedException {
         CommandLine line = Simulate.commandLine();
