@@ -13,9 +13,9 @@ import io.murmuration.testkit.sim.model.States;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** Derives the states between two folds from the committed changes of the stored schema. Not thread-safe. */
 final class SchemaLog {
@@ -64,7 +64,7 @@ final class SchemaLog {
 
     /** The described indices that an operator means by a name, which may omit the machine version. */
     static List<String> indicesNamed(String name, Cells cells) {
-        return Stream.ofNullable(StoredSchema.read(cells))
+        return Optional.ofNullable(StoredSchema.read(cells)).stream()
                 .flatMap(stored -> stored.indices().keySet().stream())
                 .filter(id -> (id + "@").startsWith(name + "@"))
                 .toList();
