@@ -47,6 +47,10 @@ final class PieceSender {
         long size = state.tail().estimatedSize(progress.next());
         long bytesMax = Math.min(Replication.MESSAGE_BYTES, state.links().pieceBytesMax());
         if (size <= bytesMax) {
+            if (index != 0) {
+                // The estimate of an entry can shrink when it is evicted, even between two of its pieces.
+                stop();
+            }
             return Outcome.TRAVELS_WHOLE;
         }
         Entry large = load(state, size, now);

@@ -305,6 +305,11 @@ final class SeedSearchTest {
         search(821_026, 821_026, "--machine", "ALL");
     }
 
+    @Test
+    void anEntryThatWasBegunInPiecesAndSentWholeIsNotContinued() throws InterruptedException {
+        search(824_030, 824_030, "--machine", "ALL");
+    }
+
     /** Runs what {@code testkit/simulate --seeds FIRST..LAST OPTIONS} runs, and returns the totals. */
     private static Report search(long first, long last, String... options) throws InterruptedException {
         CommandLine line = Simulate.commandLine();
