@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * shard's.
  */
 sealed interface Item {
+    /** Stands for the shard of an item that comes from a plain file, or from a line that was added to an export. */
+    int NO_SHARD = -1;
+
     /** Receives all data of a group or service. */
     interface Sink {
         /** Comes first. */
