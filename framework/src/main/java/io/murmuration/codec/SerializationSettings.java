@@ -20,6 +20,7 @@ public final class SerializationSettings {
               library-extensions = []
               loglevel = OFF
               stdout-loglevel = OFF
+              logger-startup-timeout = 10m # The default of 5 s is too short for a job at a low priority.
               daemonic = on
               jvm-shutdown-hooks = off
               coordinated-shutdown.run-by-jvm-shutdown-hook = off

@@ -41,6 +41,7 @@ final class CommandReader implements AutoCloseable {
               library-extensions = []
               loglevel = OFF
               stdout-loglevel = OFF
+              logger-startup-timeout = 10m
               log-config-on-start = off
               loggers = ["org.apache.pekko.event.Logging$DefaultLogger"]
               logging-filter = "org.apache.pekko.event.DefaultLoggingFilter"

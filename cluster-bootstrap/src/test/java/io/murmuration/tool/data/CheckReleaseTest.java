@@ -39,7 +39,6 @@ import picocli.CommandLine;
 
 /** Each edit of an application gets its verdict, against backups with and without a description. */
 @Tag("extended")
-@Tag("cpu")
 final class CheckReleaseTest extends DataFiles {
 
     private static final ClassLoader LOADER = CheckReleaseTest.class.getClassLoader();

@@ -33,7 +33,6 @@ import picocli.CommandLine;
 
 /** Exports, imports and reshardings carry the description, and refuse a release that would misread the data. */
 @Tag("extended")
-@Tag("cpu")
 final class SchemaMoveTest extends DataFiles {
 
     @ParameterizedTest
