@@ -36,6 +36,8 @@ final class RecoveryChecker {
      */
     private static final int PREFERENCE_TIMEOUTS = 25;
 
+    private static final long LONG_REPLAY_BYTES = 100L << 20;
+
     private final Simulation simulation;
     private final SimEngine engine;
     private final RunningGroup group;
@@ -98,6 +100,7 @@ final class RecoveryChecker {
         group.clients().close();
         await(() -> group.clients().open() == 0, "calls are still in flight");
         await(this::allServe, "a replica that was stopped is not started");
+        allowLongReplays();
         purge();
         if (sessionsEnd()) {
             // A command that was sent twice in an expired session has an unknown outcome. None may be refused.
@@ -129,6 +132,26 @@ final class RecoveryChecker {
             }
             require(preferredLeads(), "no voter with the highest priority is leader after " + waitMax / timeout + " T");
         }
+    }
+
+    /**
+     * After a hung fold, a member may have hundreds of megabytes to read from its journal, which takes longer than a
+     * call waits. This wait and the last read's timeout together make up the time that a node has to serve reads.
+     */
+    private void allowLongReplays() {
+        for (int waited = SimClients.CALL_TIMEOUTS;
+                waited < Simulation.RECOVERY && healthy().stream().anyMatch(this::hasLongReplay);
+                waited++) {
+            engine.runFor(timeout);
+        }
+    }
+
+    private boolean hasLongReplay(SimNode node) {
+        ReplicatedLog log = node.log();
+        Machine<?> machine = node.machine();
+        return log != null
+                && machine != null
+                && (log.commit() - machine.applied().index()) * simulation.profile().weight > LONG_REPLAY_BYTES;
     }
 
     /** A member repeats a lost announcement of its disk space when it next receives entries. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * have a short timeout. A command with an idempotency key is retried, on any node. Not thread-safe.
  */
 public final class SimClients implements CallLog {
-    private static final int CALL_TIMEOUTS = 10;
+    static final int CALL_TIMEOUTS = 10;
 
     private final RunningGroup group;
     private final SimRandom random;
