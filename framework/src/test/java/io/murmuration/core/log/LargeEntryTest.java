@@ -99,6 +99,21 @@ final class LargeEntryTest {
     }
 
     @Test
+    void anEntryThatWasBegunInPiecesAndSentWholeIsNotContinued() {
+        EvaluatingGroup narrow = new EvaluatingGroup(16 << 10);
+        List<byte[]> results = narrow.propose(narrow.l, 10, 10, 10, 10, 10, 10, 10, 10, 10, 10);
+        narrow.runUntil(narrow::isSettled);
+        narrow.faults = packet -> packet.from().equals(narrow.b) ? List.of(T / 2) : ON_TIME;
+        // Once it is evicted, the first one counts with the average size of those before it.
+        results.addAll(narrow.propose(narrow.l, 120 << 10, LARGE));
+        narrow.runUntil(() -> narrow.a.results().size() == results.size());
+        assertThat(narrow.b.pieceBytes).isBetween(1L, (120L << 10) - 1);
+        narrow.faults = packet -> ON_TIME;
+
+        assertSettles(narrow, results);
+    }
+
+    @Test
     void aFollowerThatRestartsGetsThePiecesThatItHasForgotten() {
         List<byte[]> results = group.propose(l, LARGE);
         group.runUntil(() -> a.pieceBytes > LARGE / 2);

@@ -14,6 +14,9 @@ final class LargeEntryMutants {
                 Mutant.of("a lost piece", SOURCE, "a follower logs a result with a gap")
                         .patch("core/log/PieceAssembler.java", "nextClearBit(partial.held)", "length()")
                         .caughtByUnitTest(TEST + "aLostPieceIsSentAgainWithoutTheOthers"),
+                Mutant.of("a stale piece", SOURCE, "a follower gets pieces of one entry for the next")
+                        .patch("core/log/PieceSender.java", "if (index != 0) {", "if (false) {")
+                        .caughtByUnitTest(TEST + "anEntryThatWasBegunInPiecesAndSentWholeIsNotContinued"),
                 Mutant.of("full log begins dry runs", SOURCE, "a queue of tiny commands exhausts the heap")
                         .patch("core/log/Leader.java", "dryRun.addsResults()", "false")
                         .caughtByUnitTest(TEST + "aFullLeaderBeginsNoDryRunUntilItsMachineHasCaughtUp"),

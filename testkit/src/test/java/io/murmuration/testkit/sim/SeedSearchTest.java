@@ -306,8 +306,8 @@ final class SeedSearchTest {
     }
 
     @Test
-    void anEntryThatWasBegunInPiecesAndSentWholeIsNotContinued() throws InterruptedException {
-        search(824_030, 824_030, "--machine", "ALL");
+    void aMemberServesReadsInTimeAfterALongReplay() throws InterruptedException {
+        search(826_243, 826_243, "--machine", "ALL");
     }
 
     /** Runs what {@code testkit/simulate --seeds FIRST..LAST OPTIONS} runs, and returns the totals. */
