@@ -10,23 +10,34 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** The options that say how the columns of a plain file become entities. */
+/** The options that say how the columns of a plain file become entities and rows. See {@link FileOptions}. */
 final class ColumnOptions {
     @Option(
             names = "--key",
             split = ",",
-            paramLabel = "COLUMN",
+            paramLabel = "[NAME:]COLUMN",
             description = "The column with the key, or one for each file. Default: key, id, or the name that"
-                    + " commands give it.")
+                    + " commands give it. NAME limits an option to one kind, table or file.")
     List<String> keys = new ArrayList<>();
 
-    @Option(names = "--ignore", split = ",", paramLabel = "COLUMN", description = "Columns that are not imported.")
+    @Option(
+            names = "--owner",
+            split = ",",
+            paramLabel = "[NAME:]COLUMN",
+            description = "The column with the key of a row's entity. Default: one like customer_id.")
+    List<String> owners = new ArrayList<>();
+
+    @Option(
+            names = "--ignore",
+            split = ",",
+            paramLabel = "[NAME:]COLUMN",
+            description = "Columns that are not imported.")
     List<String> ignored = new ArrayList<>();
 
     @Option(
             names = "--initial",
             split = ",",
-            paramLabel = "FIELD",
+            paramLabel = "[NAME:]FIELD",
             description = "Fields that have the initial entity's value where the file has none.")
     List<String> initial = new ArrayList<>();
 

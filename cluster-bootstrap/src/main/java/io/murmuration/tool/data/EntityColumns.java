@@ -1,27 +1,22 @@
 package io.murmuration.tool.data;
 
 import io.murmuration.codec.cbor.SealedTypes;
-import io.murmuration.codec.json.CellText;
-import io.murmuration.machine.Keys;
 import io.murmuration.machine.internal.Kind;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the lines of a plain file into the entities of one kind. It throws {@link BadField}. Not thread-safe. */
+/**
+ * Turns the lines of a plain file into the entities of one kind, or the rows of one table. It throws {@link BadField}.
+ * Not thread-safe.
+ */
 final class EntityColumns {
     private static final String TYPE = "type";
     private static final int HEADERS_MAX = 256;
-    private static final Pattern FLOAT = Pattern.compile("[0-9]+\\.0|[0-9]([.,][0-9]+)?[eE]\\+[0-9]{2}");
 
     /** The values of one line. */
     interface Line {
@@ -40,64 +35,66 @@ final class EntityColumns {
         String json(int column, EntityFields.Field field);
     }
 
-    /** The columns of the key, of the class or -1, and of each class's fields or -1. */
-    private record Header(int key, int type, Map<EntityFields, List<Integer>> fields) {}
+    /** The columns of the key, of a row's entity or -1, of the class or -1, and of each class's fields or -1. */
+    private record Header(int key, int owner, int type, Map<EntityFields, List<Integer>> fields) {}
 
     private final Application application;
     private final String kind;
-    private final ColumnOptions options;
+    private final String table;
+    final FileOptions options;
     private final List<EntityFields> types;
-    private final List<String> keyNames;
+    private final KeyColumn key;
+    private final @Nullable KeyColumn owner;
     private final List<String> fieldNames;
     private final Map<List<String>, Header> headers = new HashMap<>();
-    private String keyColumn = "";
 
-    /** {@code key} is the name of the key's column, or null to find it. */
-    EntityColumns(Application application, Kind kind, @Nullable String key, ColumnOptions options) {
+    /** {@code table} is a stored name, or empty for the kind's entities. */
+    EntityColumns(Application application, Kind kind, String table, FileOptions options) {
         this.application = application;
         this.kind = kind.name();
+        this.table = table;
         this.options = options;
-        types = EntityFields.typesOf(kind).stream()
-                .map(type -> new EntityFields(application, type, kind.initial(), options))
-                .toList();
+        Class<?> rows = application.kinds().rowTypes().get(table);
+        types = (rows == null ? EntityFields.typesOf(kind) : SealedTypes.members(rows))
+                .stream()
+                        .map(type -> new EntityFields(application, type, rows == null ? kind.initial() : null, options))
+                        .toList();
         fieldNames = types.stream()
                 .flatMap(type -> type.all.stream())
                 .map(EntityFields.Field::name)
                 .distinct()
                 .toList();
-        List<String> accessors = Stream.of(kind.commands().getMethods())
-                .filter(method -> method.getReturnType() == String.class
-                        && method.getParameterCount() == 0
-                        && Modifier.isAbstract(method.getModifiers()))
-                .map(Method::getName)
-                .toList();
-        keyNames = key != null
-                ? List.of(key)
-                : Stream.concat(
-                                Stream.of("key", "id"),
-                                accessors.size() == 1
-                                        ? Stream.of(accessors.get(0), accessors.get(0) + "_id")
-                                        : Stream.empty())
-                        .distinct()
-                        .toList();
+        key = new KeyColumn(rows == null ? KeyColumn.Role.ENTITY : KeyColumn.Role.ROW, kind, options);
+        owner = rows == null ? null : new KeyColumn(KeyColumn.Role.OWNER, kind, options);
     }
 
+    /** Empty for rows, which have two. */
     String keyColumn() {
-        return keyColumn;
+        return owner == null ? key.found : "";
     }
 
-    /** How many different names of the key and the fields a line has. */
+    /** How many different names of the keys and the fields a line has. */
     long score(List<String> cells) {
         return cells.stream()
                 .map(ColumnOptions::normal)
                 .distinct()
-                .filter(cell -> ColumnOptions.lists(keyNames, cell) || ColumnOptions.lists(fieldNames, cell))
+                .filter(this::knows)
                 .count();
     }
 
+    private boolean knows(String column) {
+        return ColumnOptions.lists(key.names, column)
+                || ColumnOptions.lists(fieldNames, column)
+                || (owner != null && ColumnOptions.lists(owner.names, column));
+    }
+
     String expected() {
-        return "The key is in one of the columns " + keyNames + ", or in that of --key, and the fields are "
-                + fieldNames + ".";
+        return key.expected() + " The fields are " + fieldNames + ".";
+    }
+
+    /** Called after the last line. */
+    void finish() {
+        key.finish();
     }
 
     /** Checks the names before any line has them. */
@@ -114,27 +111,25 @@ final class EntityColumns {
 
     private Header match(List<String> names) {
         List<String> normal = names.stream()
-                .map(name -> ColumnOptions.lists(options.ignored, name) ? "" : ColumnOptions.normal(name))
+                .map(name -> options.ignores(name, knows(name)) ? "" : ColumnOptions.normal(name))
                 .toList();
-        int[] keys = IntStream.range(0, names.size())
-                .filter(at -> ColumnOptions.lists(keyNames, normal.get(at)))
-                .toArray();
-        if (keys.length != 1) {
-            throw new BadField(
-                    "",
-                    (keys.length == 0 ? "It has no key. " : "It has several columns that could be the key. ")
-                            + expected());
-        }
+        int keyAt = key.find(names, normal);
+        int ownerAt = owner == null ? -1 : owner.find(names, normal);
         boolean sealed = !SealedTypes.familiesOf(types.get(0).type).isEmpty();
         int type = sealed && !fieldNames.contains(TYPE) ? normal.indexOf(TYPE) : -1;
         for (int at = 0; at < names.size(); at++) {
             String name = normal.get(at);
             if (!name.isEmpty() && normal.indexOf(name) != at) {
                 throw new BadField(names.get(at), "It occurs twice.");
-            } else if (!name.isEmpty() && at != keys[0] && at != type && !ColumnOptions.lists(fieldNames, name)) {
+            } else if (!name.isEmpty()
+                    && at != keyAt
+                    && at != ownerAt
+                    && at != type
+                    && !ColumnOptions.lists(fieldNames, name)) {
                 throw new BadField(
                         names.get(at),
-                        "The entity has no such field, but " + fieldNames + ". Rename it, or pass --ignore.");
+                        (owner == null ? "The entity" : "The row") + " has no such field, but " + fieldNames
+                                + ". Rename it, or pass " + options.advice("--ignore", names.get(at)) + ".");
             }
         }
         Map<EntityFields, List<Integer>> fields = new LinkedHashMap<>();
@@ -143,8 +138,7 @@ final class EntityColumns {
                 each.all.stream()
                         .map(field -> normal.indexOf(ColumnOptions.normal(field.name())))
                         .toList()));
-        keyColumn = names.get(keys[0]);
-        return new Header(keys[0], type, fields);
+        return new Header(keyAt, ownerAt, type, fields);
     }
 
     Item.Cell entityOf(List<String> names, Line line) {
@@ -161,8 +155,13 @@ final class EntityColumns {
             if (json == null && field.absent() == null) {
                 throw new BadField(
                         name,
-                        "It has no value. Supply one, or pass --initial " + field.name()
-                                + " for that of the initial entity.");
+                        "It has no value. Supply one"
+                                + (owner != null
+                                        ? "."
+                                        : ", or pass " + options.advice("--initial", field.name())
+                                                + " for that of the initial entity."));
+            } else if (json == null) {
+                options.filled(field.name());
             }
             values.add(json != null ? json : Objects.requireNonNull(field.absent()));
             named.put(field.name(), name);
@@ -171,17 +170,22 @@ final class EntityColumns {
             requireOthersEmpty(header, type, names, line);
         }
         Object entity = type.create(values, name -> named.getOrDefault(name, name));
-        int keyField = columns.indexOf(header.key());
+        String own = key.read(
+                names.get(header.key()),
+                line.text(header.key()),
+                type.isWholeNumber(columns.indexOf(header.key())),
+                line.isTyped());
+        String entityKey = owner == null
+                ? own
+                : owner.read(
+                        names.get(header.owner()),
+                        line.text(header.owner()),
+                        type.isWholeNumber(columns.indexOf(header.owner())),
+                        line.isTyped());
         return new Item.Cell(
-                new Item.Owner(
-                        kind,
-                        keyOf(
-                                names.get(header.key()),
-                                line.text(header.key()),
-                                keyField >= 0 && type.all.get(keyField).isWholeNumber(),
-                                line.isTyped())),
-                "",
-                "",
+                new Item.Owner(kind, entityKey),
+                table,
+                owner == null ? "" : own,
                 entity,
                 application.codec.encodeEntity(entity));
     }
@@ -190,8 +194,11 @@ final class EntityColumns {
         List<Integer> own = Objects.requireNonNull(header.fields().get(type));
         header.fields().values().stream()
                 .flatMap(List::stream)
-                .filter(column ->
-                        column >= 0 && column != header.key() && !own.contains(column) && !line.isEmpty(column))
+                .filter(column -> column >= 0
+                        && column != header.key()
+                        && column != header.owner()
+                        && !own.contains(column)
+                        && !line.isEmpty(column))
                 .findFirst()
                 .ifPresent(column -> {
                     throw new BadField(
@@ -211,24 +218,9 @@ final class EntityColumns {
                 .findFirst()
                 .orElseThrow(() -> new BadField(
                         TYPE,
-                        "It must name the entity's class, one of "
+                        "It must name the class, one of "
                                 + types.stream()
                                         .map(each -> SealedTypes.name(each.type))
                                         .toList() + "."));
-    }
-
-    private static String keyOf(String column, String text, boolean isNumber, boolean typed) {
-        String key = isNumber && !text.isBlank() ? CellText.whole(text.strip()).toString() : text;
-        if (!Keys.isValid(key)) {
-            throw new BadField(column, "A key must have 1 to " + Keys.LENGTH_MAX + " characters of valid Unicode.");
-        } else if (!typed && !key.equals(key.strip())) {
-            throw new BadField(column, "The key \"" + key + "\" begins or ends with a space. Remove that.");
-        } else if (!typed && FLOAT.matcher(key).matches()) {
-            throw new BadField(
-                    column,
-                    "The key \"" + key + "\" may be a number that was rewritten or rounded. Write only its digits, or"
-                            + " if it is text, use JSON Lines.");
-        }
-        return key;
     }
 }

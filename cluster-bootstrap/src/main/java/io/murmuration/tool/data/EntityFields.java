@@ -33,11 +33,7 @@ final class EntityFields {
      * @param type that of its content, if it is optional
      * @param absent the JSON that stands for a missing value, or null if it needs one
      */
-    record Field(String name, JavaType type, @Nullable String absent) {
-        boolean isWholeNumber() {
-            return WHOLE_NUMBERS.contains(type.getRawClass());
-        }
-    }
+    record Field(String name, JavaType type, @Nullable String absent) {}
 
     final Class<?> type;
     final List<Field> all = new ArrayList<>();
@@ -47,12 +43,12 @@ final class EntityFields {
     /** Collections get the order of those in the initial entity. */
     private final Map<String, Integer> tags = new HashMap<>();
 
-    EntityFields(Application application, Class<?> type, Object initial, ColumnOptions options) {
+    EntityFields(Application application, Class<?> type, @Nullable Object initial, FileOptions options) {
         this.application = application;
         this.type = type;
         this.bare = type.isEnum() || type.isArray() || type.getName().startsWith("java.");
         Map<String, String> initials = new HashMap<>();
-        if (type.isInstance(initial)) {
+        if (initial != null && type.isInstance(initial)) {
             Encoded stored = application.codec.encode(initial);
             ValueJson.Text text = application.json.write(initial, stored.serializer(), stored.manifest());
             String json = new String(text.json(), UTF_8);
@@ -62,12 +58,17 @@ final class EntityFields {
         (bare ? Map.of(WHOLE, TypeFactory.defaultInstance().constructType(type)) : application.json.fieldsOf(type))
                 .forEach((name, declared) -> {
                     String given = initials.get(name);
-                    String absent = given != null && ColumnOptions.lists(options.initial, name)
+                    String absent = given != null && options.isInitial(name)
                             ? given
                             : declared.isReferenceType() || "null".equals(given) ? "null" : null;
                     all.add(new Field(
                             name, declared.isReferenceType() ? declared.getReferencedType() : declared, absent));
                 });
+    }
+
+    /** Takes the position of a field, or -1. */
+    boolean isWholeNumber(int field) {
+        return field >= 0 && WHOLE_NUMBERS.contains(all.get(field).type().getRawClass());
     }
 
     /** The classes that the entities of a kind can have. */

@@ -2,7 +2,6 @@ package io.murmuration.tool.data;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.machine.MachineOptions;
-import io.murmuration.machine.internal.Kind;
 import io.murmuration.machine.internal.StoredSchema;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
@@ -29,18 +28,15 @@ import picocli.CommandLine.Parameters;
         name = "import",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Builds the backup of a new group or service from an export, or from CSV or JSON Lines"
-                + " with one entity a line. Start from it with restore.")
+        description = "Builds the backup of a new group or service from an export, or from CSV or JSON"
+                + " files with entities and rows. Start from it with restore.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ImportCommand implements Callable<Integer> {
-    /** An origin is the number of a file, and in the bits below that of a line. */
-    private static final int LINE_BITS = 40;
-
     @Parameters(
-            paramLabel = "[KIND=]FILE",
+            paramLabel = "[NAME=]FILE",
             arity = "1..*",
-            description =
-                    "One export, or any number of plain files. Without KIND, a file has entities of the first kind.")
+            description = "One export, or any number of plain files. NAME is that of a kind or table."
+                    + " Without it, a file has entities of the first kind.")
     private List<String> inputs;
 
     @Option(
@@ -68,7 +64,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
-    private final List<EntityColumns> read = new ArrayList<>();
+    private PlainFiles files;
 
     @Override
     public Integer call() {
@@ -76,13 +72,10 @@ public final class ImportCommand implements Callable<Integer> {
             if (Files.exists(out, LinkOption.NOFOLLOW_LINKS) || out.toString().equals("-")) {
                 throw CommandException.unusable("--out must name a path that does not exist, but is " + out
                         + ". Delete that, or name another.");
-            } else if (columns.keys.size() > 1 && columns.keys.size() != inputs.size()) {
-                throw CommandException.unusable(
-                        "--key takes one column for all files, or one for each. Combine several columns"
-                                + " in your query.");
             }
+            files = new PlainFiles(inputs, columns);
             try (Application application = definition.load();
-                    InputText first = open(0);
+                    InputText first = files.open(0);
                     Staging staging = Staging.beside(out)) {
                 build(application, first, staging);
             }
@@ -90,32 +83,9 @@ public final class ImportCommand implements Callable<Integer> {
         });
     }
 
-    private String kindOf(int input) {
-        String text = inputs.get(input);
-        return text.matches("[\\w-]+=.+") && !Files.exists(Path.of(text)) ? text.substring(0, text.indexOf('=')) : "";
-    }
-
-    private Path fileOf(int input) {
-        return Path.of(inputs.get(input)
-                .substring(kindOf(input).isEmpty() ? 0 : kindOf(input).length() + 1));
-    }
-
-    private InputText open(int input) throws IOException {
-        return new InputText(fileOf(input), columns.encoding);
-    }
-
-    private String describe(long origin) {
-        int input = (int) (origin >> LINE_BITS);
-        return BadField.place(
-                fileOf(input),
-                origin & ((1L << LINE_BITS) - 1),
-                read.isEmpty() ? "key" : read.get(input).keyColumn());
-    }
-
     private void build(Application application, InputText first, Staging staging) throws IOException {
-        ExportReader export = inputs.size() == 1 && kindOf(0).isEmpty() && ExportReader.recognizes(first)
-                ? new ExportReader(application, first)
-                : null;
+        ExportReader export =
+                files.mayBeExport() && ExportReader.recognizes(first) ? new ExportReader(application, first) : null;
         Layout layout =
                 layoutOf(application.layout() != null || export == null ? application.layout() : export.layout());
         Path built = staging.directory().resolve("backup");
@@ -126,7 +96,7 @@ public final class ImportCommand implements Callable<Integer> {
                         UUID.randomUUID().toString(),
                         staging.directory(),
                         BackupBuilder.HEAP_BYTES,
-                        this::describe,
+                        files::describe,
                         output::progress))) {
             Tally tally = new Tally(builder, output::progress);
             if (export != null) {
@@ -134,7 +104,8 @@ public final class ImportCommand implements Callable<Integer> {
             } else {
                 readPlain(application, layout, first, tally);
             }
-            List<String> warnings = builder.writeTo(built);
+            List<String> warnings = new ArrayList<>(files.warnings());
+            warnings.addAll(builder.writeTo(built));
             staging.publish(built, out);
             report(layout, tally, warnings);
         }
@@ -155,35 +126,12 @@ public final class ImportCommand implements Callable<Integer> {
 
     private void readPlain(Application application, Layout layout, InputText first, Item.Sink sink) throws IOException {
         MachineOptions options = application.machine.options();
-        List<Kind> kinds = application.kinds().all();
         int level = application.allows(Item.Shard.LEVEL_DESCRIBED) ? Item.Shard.LEVEL_DESCRIBED : Item.Shard.LEVEL_MIN;
         Item.Shard start = Item.Shard.empty(options.version(), level);
         // Unlike an export's values, these have no version, so a node must have the same migrations as this tool.
         StoredSchema schema = application.schema(options.version()).asImported();
         sink.begin(new Item.Cut(layout, Instant.now(), Collections.nCopies(layout.groups(), start), schema));
-        for (int input = 0; input < inputs.size(); input++) {
-            String wanted = application.kinds().storedName("/" + kindOf(input)).substring(1);
-            Kind kind = kinds.stream()
-                    .filter(each -> each.name().equals(wanted))
-                    .findFirst()
-                    .orElseThrow(() -> CommandException.unusable(
-                            "There is no kind " + wanted + ". The first has no name, and the others are "
-                                    + kinds.stream().skip(1).map(Kind::name).toList() + "."));
-            read.add(new EntityColumns(
-                    application,
-                    kind,
-                    columns.keys.isEmpty() ? null : columns.keys.get(input % columns.keys.size()),
-                    columns));
-            try (InputText in = input == 0 ? first : open(input)) {
-                if (ExportReader.recognizes(in)) {
-                    throw CommandException.unusable(in.file + " is an export. Import it alone, and without a kind.");
-                } else if (JsonEntities.recognizes(in)) {
-                    JsonEntities.read(in, read.get(input), sink, (long) input << LINE_BITS);
-                } else {
-                    CsvEntities.read(in, read.get(input), sink, (long) input << LINE_BITS);
-                }
-            }
-        }
+        files.readInto(application, first, sink);
     }
 
     private void report(Layout layout, Tally tally, List<String> warnings) {

@@ -15,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -221,25 +220,10 @@ final class PlainFilesTest {
     }
 
     private Map<String, Object> read(Application application, byte[] bytes) throws IOException {
-        Map<String, Object> all = new HashMap<>();
-        Item.Sink sink = new Item.Sink() {
-            @Override
-            public void begin(Item.Cut cut) {}
-
-            @Override
-            public void accept(int shard, Item item, long origin) {
-                all.put(((Item.Cell) item).owner().key(), ((Item.Cell) item).value());
-            }
-        };
-        EntityColumns columns =
-                new EntityColumns(application, application.kinds().named(""), null, options);
-        try (InputText in = new InputText(Files.write(folder.resolve("input"), bytes), UTF_8)) {
-            if (JsonEntities.recognizes(in)) {
-                JsonEntities.read(in, columns, sink, 0);
-            } else {
-                CsvEntities.read(in, columns, sink, 0);
-            }
-        }
-        return all;
+        return Imported.from(
+                        application,
+                        options,
+                        Files.write(folder.resolve("input"), bytes).toString())
+                .values();
     }
 }
