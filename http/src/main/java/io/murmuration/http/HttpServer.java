@@ -36,8 +36,10 @@ public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final String PEKKO = "pekko.http.server.";
     private static final String RECEIVE_BUFFER = "socket-options.so-receive-buffer-size";
+    private static final String SEND_BUFFER = "socket-options.so-send-buffer-size";
     private static final String URI_MODE = "parsing.uri-parsing-mode";
     private static final long RECEIVE_BYTES_MIN = 16 << 10;
+    private static final long SEND_BYTES = 128 << 10;
 
     /** For sending the responses of the requests that the end of the grace period has aborted. */
     private static final Duration LAST_WRITES = Duration.ofMillis(250);
@@ -124,6 +126,10 @@ public final class HttpServer implements AutoCloseable {
         if (2 * receiveBytes < config.getBytes(HttpSettings.IO_BUFFER)
                 && config.getString(PEKKO + RECEIVE_BUFFER).equals("undefined")) {
             own.put(RECEIVE_BUFFER, receiveBytes);
+        }
+        // Linux would take up to 4 MiB for each caller that does not read, and the node would have to produce them.
+        if (config.getString(PEKKO + SEND_BUFFER).equals("undefined")) {
+            own.put(SEND_BUFFER, SEND_BYTES);
         }
         own.put("backlog", Math.max(1024, config.getInt(PEKKO + "backlog")));
         // A body, a command, a wait and a query, in one request.
