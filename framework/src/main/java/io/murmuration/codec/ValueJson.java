@@ -119,6 +119,11 @@ public final class ValueJson {
         }
     }
 
+    /** Writes a value whose encoding is not at hand. */
+    public byte[] writeByClass(Object value) {
+        return write(value, 0, "").json();
+    }
+
     private static Text write(Object value, CborMapping mapping) throws IOException {
         Map<String, Integer> tags = new LinkedHashMap<>();
         ByteArrayBuilder bytes = new ByteArrayBuilder();

@@ -59,6 +59,7 @@ final class BodyBudget implements Extension {
     private final Set<Outgoing> sending = new LinkedHashSet<>();
 
     private final StrictBodies strict;
+    private final EventCache events;
     private long held;
 
     BodyBudget(long bytesMax, LongSupplier clock) {
@@ -69,6 +70,11 @@ final class BodyBudget implements Extension {
         this.memory = memory;
         this.clock = clock;
         this.strict = new StrictBodies(clock);
+        this.events = new EventCache(memory);
+    }
+
+    EventCache events() {
+        return events;
     }
 
     /** Half of the memory. The other half is for replies, which cannot be refused. */

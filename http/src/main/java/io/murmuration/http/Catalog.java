@@ -5,7 +5,6 @@ import io.murmuration.GroupClient;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.http.json.Components;
 import io.murmuration.http.json.Constraints;
-import io.murmuration.http.json.FeedJson;
 import io.murmuration.http.json.InvalidInput;
 import io.murmuration.http.json.RecordShape;
 import io.murmuration.http.json.Schemas;
@@ -86,7 +85,7 @@ final class Catalog {
 
     void addFeed(String name, Class<?> type, boolean withState) {
         var unused = output(Types.of(type), "the event " + type.getSimpleName());
-        feeds.add(new ExposedFeed(Objects.requireNonNull(name, "name"), type, withState, new FeedJson(type)));
+        feeds.add(new ExposedFeed(Objects.requireNonNull(name, "name"), type, withState));
     }
 
     List<ExposedFeed> feeds() {

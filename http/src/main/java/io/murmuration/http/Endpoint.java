@@ -88,7 +88,8 @@ final class Endpoint {
             if (exposed.withState()) {
                 feed.requireState();
             }
-            feeds.put("/" + exposed.name(), request -> serveFeed(request, exposed, feed));
+            List<SharedShard> shards = SharedShard.allOf(api.system(), feed);
+            feeds.put("/" + exposed.name(), request -> serveFeed(request, exposed, shards));
         }
     }
 
@@ -142,15 +143,28 @@ final class Endpoint {
         CompletionStage<HttpResponse> response = target == null
                 ? Objects.requireNonNull(feeds.get(path)).apply(request)
                 : serve(request, target, observation);
-        return observation == null ? response : observations.stopAt(response, observation);
+        // Metrics and traces keep the status of the problem.
+        CompletionStage<HttpResponse> observed =
+                observation == null ? response : observations.stopAt(response, observation);
+        return (target == null || target.events()) && Reconnection.isExpectedBy(request)
+                ? observed.thenApply(answer -> Reconnection.insteadOfError(request, answer))
+                : observed;
     }
 
-    private CompletionStage<HttpResponse> serveFeed(HttpRequest request, ExposedFeed exposed, ClientFeed<?> feed) {
+    /** Its 503 would end an EventSource, and deny a command that may be applied. Each step here has a deadline. */
+    private static void disablePekkosTimeout(HttpRequest request) {
+        request.getHeader(TimeoutAccess.class)
+                .ifPresent(header -> header.timeoutAccess().updateTimeout(scala.concurrent.duration.Duration.Inf()));
+    }
+
+    private CompletionStage<HttpResponse> serveFeed(
+            HttpRequest request, ExposedFeed exposed, List<SharedShard> shards) {
+        disablePekkosTimeout(request);
         return bodies.skip(request)
                 .thenCompose(skipped -> {
                     guard.checkHost(request);
                     requireMethod(request.method().equals(HttpMethods.GET), "GET");
-                    FeedStream stream = new FeedStream(api, exposed, feed, failures, request);
+                    FeedStream stream = new FeedStream(api, exposed, shards, failures, request);
                     admission.admit(stream.exchange());
                     Connection.interruptOnClose(request, stream.exchange());
                     stream.start();
@@ -196,9 +210,7 @@ final class Endpoint {
             Problem problem = failures.toProblem(refused, operation, Problem.Outcome.NOT_APPLIED);
             return bodies.skip(request).thenApply(skipped -> problem.toResponse());
         }
-        // Pekko's own timeout would answer 503, although the command may be applied. Each step here has a deadline.
-        request.getHeader(TimeoutAccess.class)
-                .ifPresent(header -> header.timeoutAccess().updateTimeout(scala.concurrent.duration.Duration.Inf()));
+        disablePekkosTimeout(request);
         if (exchange.waits()) {
             Connection.interruptOnClose(request, exchange);
         }

@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -37,8 +38,9 @@ final class EventStream {
     private static final int KEEP_ALIVE_SECONDS = 7;
 
     /** Without this header, nginx holds events back until its buffer is full. */
-    private static final HttpResponse UNBUFFERED =
-            Endpoint.UNCACHED.addHeader(RawHeader.create("X-Accel-Buffering", "no"));
+    static final HttpResponse UNBUFFERED = Endpoint.UNCACHED.addHeader(RawHeader.create("X-Accel-Buffering", "no"));
+
+    static final ContentType CONTENT_TYPE = ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM);
 
     private static final int START_SECONDS_MAX = 10;
     static final ByteString KEEP_ALIVE = ByteString.fromString(":\n\n");
@@ -90,7 +92,7 @@ final class EventStream {
                     Query<?> query = (Query<?>) value;
                     return exchange.awaitChange(query, null)
                             .thenApply(first -> exchange.known().contains(first.version())
-                                    ? Position.of(first.version(), KEEP_ALIVE)
+                                    ? Position.of(first.version(), resumed())
                                     : event(query, first))
                             .thenAcceptAsync(
                                     first -> respond(query, first), api.system().dispatcher());
@@ -99,6 +101,12 @@ final class EventStream {
                     exchange.finish(problem(failure).toResponse());
                     return null;
                 });
+    }
+
+    private ByteString resumed() {
+        return Reconnection.isExpectedBy(request)
+                ? ByteString.fromString(Reconnection.lastId(request)).concat(KEEP_ALIVE)
+                : KEEP_ALIVE;
     }
 
     private void respond(Query<?> query, Position first) {
@@ -123,9 +131,7 @@ final class EventStream {
                         end.run();
                     }
                 });
-        exchange.response()
-                .complete(UNBUFFERED.withEntity(
-                        HttpEntities.createChunked(ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), events)));
+        exchange.response().complete(UNBUFFERED.withEntity(HttpEntities.createChunked(CONTENT_TYPE, events)));
     }
 
     private void end() {
@@ -175,7 +181,7 @@ final class EventStream {
         } else if (cause instanceof TimeoutException) {
             return CompletableFuture.completedFuture(Position.of(version, KEEP_ALIVE));
         }
-        // Without a leader, a browser's attempt to reconnect would get 503, after which it gives up.
+        // Without a leader, a new connection would fare no better.
         return CompletableFuture.completedFuture(
                 Position.of(cause instanceof NotAppliedException.NoLeader ? version : null, event(cause)));
     }
@@ -190,11 +196,11 @@ final class EventStream {
     }
 
     private ByteString event(Throwable failure) {
-        return event(problem(failure));
+        return problemEvent(problem(failure).toJson());
     }
 
-    static ByteString event(Problem problem) {
-        return ByteString.fromString("event: problem\ndata: " + problem.toJson() + "\n\n");
+    static ByteString problemEvent(String json) {
+        return ByteString.fromString("event: problem\ndata: " + json + "\n\n");
     }
 
     private Problem problem(Throwable failure) {

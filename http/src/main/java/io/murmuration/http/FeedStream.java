@@ -1,19 +1,14 @@
 package io.murmuration.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.murmuration.Feed;
 import io.murmuration.FeedException;
-import io.murmuration.actor.feed.ClientFeed;
-import io.murmuration.actor.feed.FeedCursor;
-import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.http.json.QueryParameters;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -26,37 +21,33 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Sends one shard's feed as server-sent events. It reads a page only when the caller has taken the previous one. */
+/** Answers one request for the feed of a shard or of a whole service, with server-sent events. */
 final class FeedStream {
     static final String SHARD = "shard";
     static final String AFTER = "after";
-    static final String STATE = "state";
-    private static final int PAGE_BYTES = 32 << 10;
 
     private final Definition api;
     private final ExposedFeed exposed;
     private final Failures failures;
     private final HttpRequest request;
-    private final HttpApi.FeedRequest asked;
+    private final List<HttpApi.FeedRequest> asked = new ArrayList<>();
     private final int shards;
-    private final FeedCursor<?> cursor;
+    private final FeedMerge merge;
     private final Exchange exchange;
     private final SharedKillSwitch connection = KillSwitches.shared("feed");
 
     // Used by one stage at a time.
     private Iterator<ByteString> rest = Collections.emptyIterator();
-    private @Nullable CompletableFuture<Iterator<ByteString>> reading;
+    private @Nullable CompletableFuture<FeedMerge.Batch> reading;
     private boolean failed;
 
-    private volatile BodyBudget.@Nullable Outgoing sending;
-
     /** Throws if the request is invalid or not allowed. */
-    FeedStream(Definition api, ExposedFeed exposed, ClientFeed<?> feed, Failures failures, HttpRequest request) {
+    FeedStream(Definition api, ExposedFeed exposed, List<SharedShard> all, Failures failures, HttpRequest request) {
         this.api = api;
         this.exposed = exposed;
         this.failures = failures;
         this.request = request;
-        this.shards = feed.shards();
+        this.shards = all.size();
         String caller = api.access().authenticate(request);
         QueryParameters parameters =
                 new QueryParameters(request.getUri().rawQueryString().orElse(""));
@@ -65,20 +56,23 @@ final class FeedStream {
         if (!parameters.isEmpty()) {
             throw new Refusal(Problem.Code.INVALID, "This path has only the parameters shard and after.");
         }
-        if (shard.isEmpty() && shards > 1) {
+        if (shard.isEmpty() && shards > FeedIds.SHARDS_MAX) {
             throw new Refusal(
                     Problem.Code.INVALID,
-                    "The parameter shard must be 0 to " + (shards - 1) + ". Each shard has its own stream.");
+                    "One stream carries at most " + FeedIds.SHARDS_MAX + " shards, and this service has " + shards
+                            + ". Open one for each, with the parameter shard from 0 to " + (shards - 1) + ".");
         }
         // A browser reconnects with the same URL.
         String last = Headers.single(request, EventStream.LAST_ID);
         String after = last == null || last.isEmpty() ? given : last;
-        this.asked =
-                new HttpApi.FeedRequest(exposed.name(), shard.orElse(0), exposed.withState() && after.equals(STATE));
-        api.access().authorize(caller, asked);
-        this.cursor = asked.state()
-                ? new FeedCursor<>(feed, asked.shard(), UUID.randomUUID().toString(), PAGE_BYTES)
-                : new FeedCursor<>(feed, asked.shard(), offsetOf(after), PAGE_BYTES);
+        List<SharedShard> chosen = shard.isEmpty() ? all : List.of(all.get(shard.getAsInt()));
+        List<String> offsets = FeedIds.parse(after, chosen.size(), exposed);
+        for (int at = 0; at < chosen.size(); at++) {
+            asked.add(new HttpApi.FeedRequest(
+                    exposed.name(), chosen.get(at).number, offsets.get(at).equals(FeedIds.STATE)));
+        }
+        authorize(caller);
+        this.merge = new FeedMerge(api.system(), chosen, offsets, connection);
         this.exchange = new Exchange(
                 api.client(),
                 EventStream.options(request, api.settings()),
@@ -86,26 +80,22 @@ final class FeedStream {
                 null);
     }
 
-    private static FeedOffset offsetOf(String text) {
-        try {
-            return FeedOffset.parse(text);
-        } catch (IllegalArgumentException invalid) {
-            throw new Refusal(Problem.Code.INVALID, String.valueOf(invalid.getMessage()));
-        }
+    private void authorize(String caller) {
+        asked.forEach(each -> api.access().authorize(caller, each));
     }
 
     Exchange exchange() {
         return exchange;
     }
 
-    /** Responds after the first page, so that an offset which is gone gets an error status. */
+    /** Responds after each shard has answered, so that an offset which is gone gets an error status. */
     void start() {
-        var unused = exchange.finished().thenRun(this::release);
+        var unused = exchange.finished().thenRun(merge::close);
         exchange.interruptible(
-                        () -> read(true).orTimeout(api.settings().askTimeout().toNanos(), TimeUnit.NANOSECONDS))
+                        () -> merge.open().orTimeout(api.settings().askTimeout().toNanos(), TimeUnit.NANOSECONDS))
                 .thenAcceptAsync(
-                        first -> {
-                            rest = first;
+                        offsets -> {
+                            rest = List.of(starts(FeedIds.of(offsets))).iterator();
                             EventStream.respond(
                                     exchange,
                                     Source.unfoldAsync(this, any -> next()).via(connection.<ByteString>flow()),
@@ -121,38 +111,13 @@ final class FeedStream {
                 });
     }
 
-    /** Encodes at once, because all streams wake together, each with its own copy of the events. */
-    private CompletableFuture<Iterator<ByteString>> read(boolean first) {
-        return cursor.next()
-                .thenApply(items -> {
-                    StringBuilder text = new StringBuilder(
-                            first
-                                    ? ExposedFeed.start(
-                                            asked.shard(),
-                                            shards,
-                                            asked.state()
-                                                    ? null
-                                                    : cursor.pageStart().toString())
-                                    : "");
-                    items.forEach(item -> text.append(exposed.text(item)));
-                    byte[] bytes = text.toString().getBytes(UTF_8);
-                    BodyBudget budget = BodyBudget.of(api.system());
-                    // A piece of the state cannot be read again, but a replica serves few scans.
-                    BodyBudget.Outgoing page = items.stream().allMatch(Feed.Event.class::isInstance)
-                            ? budget.share(new Object(), () -> bytes, connection)
-                            : budget.force(bytes, connection);
-                    sending = page;
-                    if (exchange.finished().isDone()) {
-                        release();
-                    }
-                    return page.hasNext()
-                            ? page
-                            : List.of(EventStream.KEEP_ALIVE).iterator();
-                })
-                .exceptionallyCompose(failure -> Failures.cause(failure) instanceof Refusal
-                        ? CompletableFuture.runAsync(cursor::rewind, EventStream.AFTER_A_PAUSE)
-                                .thenCompose(paused -> read(first))
-                        : CompletableFuture.failedFuture(failure));
+    private ByteString starts(String id) {
+        StringBuilder text = new StringBuilder();
+        for (HttpApi.FeedRequest each : asked) {
+            boolean hasId = text.isEmpty() && !id.equals(FeedIds.STATE);
+            text.append(FeedText.start(each.shard(), shards, each.state(), hasId ? id : null));
+        }
+        return ByteString.fromString(text.toString());
     }
 
     private CompletionStage<Optional<Pair<FeedStream, ByteString>>> next() {
@@ -160,47 +125,43 @@ final class FeedStream {
             return CompletableFuture.completedFuture(
                     rest.hasNext() ? Optional.of(Pair.create(this, rest.next())) : Optional.empty());
         }
-        CompletableFuture<Iterator<ByteString>> page = reading == null ? read(false) : reading;
-        reading = page;
-        return exchange.interruptible(() -> page.thenApply(any -> true)
+        CompletableFuture<FeedMerge.Batch> batch = reading == null ? merge.next() : reading;
+        reading = batch;
+        return exchange.interruptible(() -> batch.thenApply(any -> true)
                         .completeOnTimeout(false, exchange.timeout().toNanos(), TimeUnit.NANOSECONDS))
-                .thenAcceptAsync(
+                .thenApplyAsync(
                         arrived -> {
                             // A token may have been revoked.
-                            api.access().authorize(api.access().authenticate(request), asked);
-                            reading = arrived ? null : page;
-                            rest = arrived
-                                    ? page.join()
-                                    : List.of(EventStream.KEEP_ALIVE).iterator();
+                            authorize(api.access().authenticate(request));
+                            return arrived ? firstPieceOf(batch.join()) : EventStream.KEEP_ALIVE;
                         },
                         api.system().dispatcher())
                 .exceptionally(failure -> {
                     failed = true;
-                    rest = List.of(EventStream.event(problem(failure))).iterator();
-                    return null;
+                    return EventStream.problemEvent(problem(failure).toJson());
                 })
-                .thenCompose(done -> next());
+                .thenCompose(text -> text.isEmpty()
+                        ? next()
+                        : CompletableFuture.completedFuture(Optional.of(Pair.create(this, text))));
     }
 
-    private void release() {
-        cursor.close();
-        BodyBudget.Outgoing page = sending;
-        if (page != null) {
-            page.close();
-        }
+    private ByteString firstPieceOf(FeedMerge.Batch batch) {
+        reading = null;
+        rest = batch.rest() == null ? Collections.emptyIterator() : batch.rest();
+        return batch.text();
     }
 
     private Problem problem(Throwable thrown) {
         Throwable failure = Failures.cause(thrown);
         FeedException.Reason reason = failure instanceof FeedException gap ? gap.reason() : null;
-        String remedy = exposed.withState() ? " Start again with after=state." : " Start again with after=oldest.";
+        String remedy = FeedIds.remedy(exposed);
         if (reason == FeedException.Reason.TRIMMED) {
             return Problem.of(Problem.Code.OFFSET_TRIMMED, "Events after this offset are no longer retained." + remedy);
         }
         if (reason == FeedException.Reason.LOST) {
             return Problem.of(
                     Problem.Code.OFFSET_LOST,
-                    "This offset was lost in a restore or recovery, or belongs to another shard." + remedy);
+                    "This offset was lost in a restore, recovery or resharding, or belongs to another shard." + remedy);
         }
         return reason == FeedException.Reason.INTERRUPTED || failure instanceof TimeoutException
                 ? Problem.of(Problem.Code.UNAVAILABLE, "The feed cannot be read now. Retry, on any node.")

@@ -150,8 +150,9 @@ public final class HttpApi {
     }
 
     /**
-     * Exposes the {@link io.murmuration.Feed} as server-sent events at {@code GET /name}, with one stream for each
-     * shard. A caller gets the events of all keys, so restrict the {@link FeedRequest} with {@link #authorizing}.
+     * Exposes the {@link io.murmuration.Feed} as server-sent events at {@code GET /name}. A stream has one shard, or
+     * all of a service with up to 64. A caller gets the events of all keys, so restrict the {@link FeedRequest} with
+     * {@link #authorizing}.
      *
      * @param name the path: lower-case letters and digits, with hyphens between words
      * @param events the type that the machine has declared with {@code publishing}
@@ -178,7 +179,7 @@ public final class HttpApi {
     }
 
     /**
-     * What the rule of {@link #authorizing} receives for a stream of the feed, at its start and before each page.
+     * What the rule of {@link #authorizing} receives for each shard of a stream, at its start and before each page.
      *
      * @param name the name under which the feed is exposed
      * @param shard the shard

@@ -37,6 +37,9 @@ final class OpenApi {
                     + " the default header `Prefer: unquoted`, or it keeps the quotes of a reply that is one string."
                     + " JavaScript must send an integer above 2^53 as a string.";
 
+    private static final String RECONNECTION = " A failure is an event named problem. That also replaces a 5xx status"
+            + " if Accept lists text/event-stream and not application/problem+json, so that a browser reconnects.";
+
     /** Leaves time for a command within the 10 s after which a generated Java client gives up. */
     private static final int SUGGESTED_WAIT_SECONDS = 4;
 
@@ -192,7 +195,7 @@ final class OpenApi {
                         EventStream.LAST_ID, "header", "The id of the last event, to skip it.", typed("string")));
         ObjectNode responses = get.putObject("responses");
         Operation.Output reply = operation.reply();
-        response(responses, "200", "An event with the answer as its data, now and after each change.")
+        response(responses, "200", "An event with the answer as its data, now and after each change." + RECONNECTION)
                 .set(
                         "content",
                         content("text/event-stream", reply == null ? typed("null") : schemas.ofReply(reply.type())));
@@ -208,7 +211,8 @@ final class OpenApi {
                 .add(parameter(
                         FeedStream.SHARD,
                         "query",
-                        "The shard, from 0. A single group needs none.",
+                        "One shard, from 0. Without it, the stream has all shards of a service with at most "
+                                + FeedIds.SHARDS_MAX + ".",
                         typed("integer").put("minimum", 0)))
                 .add(parameter(
                         FeedStream.AFTER,
@@ -222,9 +226,13 @@ final class OpenApi {
         fields.set("time", typed("string").put("format", "date-time"));
         fields.set("value", schemas.ofReply(Types.of(feed.type())));
         ObjectNode responses = get.putObject("responses");
-        response(responses, "200", "An event named start, and then an unnamed one for each published event.")
+        response(
+                        responses,
+                        "200",
+                        "An event named start for each shard, and then an unnamed one for each published event. A number that"
+                                + " is not finite is the string NaN, Infinity or -Infinity." + RECONNECTION)
                 .set("content", content("text/event-stream", event));
-        problem(responses, "410", "The events after the offset were trimmed or lost.");
+        problem(responses, "410", "The events after the offset were trimmed or lost, or the service was resharded.");
         addCommonProblems(responses);
         return get;
     }

@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.murmuration.actor.feed.ClientFeed;
 import io.murmuration.actor.feed.FeedCursor;
+import io.murmuration.codec.ValueJson;
 import io.murmuration.codec.cbor.DataClass;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.codec.json.BadValue;
@@ -45,6 +46,7 @@ final class HttpArchitectureTest {
                                 DataClass.class,
                                 TimeInput.class,
                                 BadValue.class,
+                                ValueJson.class,
                                 ClientDetails.class,
                                 FromCaller.class,
                                 RefusalCause.class,

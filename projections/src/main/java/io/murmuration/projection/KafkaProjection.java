@@ -2,6 +2,7 @@ package io.murmuration.projection;
 
 import io.murmuration.Feed;
 import io.murmuration.actor.feed.ClientFeed;
+import io.murmuration.codec.ValueJson;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.http.json.FeedJson;
 import java.util.Map;
@@ -81,7 +82,7 @@ public final class KafkaProjection<E> {
                     "The projection " + name + " needs org.apache.kafka:kafka-clients. Add it to your dependencies.",
                     missing);
         }
-        FeedJson json = new FeedJson(feed.type());
+        FeedJson json = new FeedJson(feed.type(), ValueJson.of(feed.codec())::writeByClass);
         return new Projection(
                 name,
                 feed,

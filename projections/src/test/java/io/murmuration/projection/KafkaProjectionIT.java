@@ -49,7 +49,7 @@ final class KafkaProjectionIT extends ProjectionContract {
 
     @Override
     Target<OrderEvent> target(String name) {
-        return new KafkaTarget<>(settings(), name, "orders", name, 0, new FeedJson(OrderEvent.class));
+        return new KafkaTarget<>(settings(), name, "orders", name, 0, new FeedJson(OrderEvent.class, null));
     }
 
     @Override

@@ -85,12 +85,6 @@ public final class FeedCursor<E> {
         return pageStart;
     }
 
-    /** Makes {@link #next} return the last page of events again. */
-    public synchronized void rewind() {
-        offset = pageStart;
-        caughtUp = false;
-    }
-
     /**
      * Returns the next page, which may be empty. The first does not wait for events. Call it only after the previous
      * page has arrived.

@@ -7,8 +7,11 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A map whose keys are scalars: a JSON object. */
@@ -58,12 +61,26 @@ record MapShape(Class<?> type, Scalar key, ResolvedType valueType, Shape value) 
     public void write(Object map, JsonGenerator out) throws IOException {
         out.writeStartObject();
         for (Map.Entry<?, ?> entry : ((Map<?, ?>) map).entrySet()) {
-            if (entry.getKey() == null) {
+            if (entry.getKey() == null && !(out instanceof FeedJson.Lenient)) {
                 throw new IOException("JSON has no null key.");
             }
-            out.writeFieldName(key.text().apply(entry.getKey()));
+            out.writeFieldName(
+                    entry.getKey() == null
+                            ? nameOfNull((Map<?, ?>) map)
+                            : key.text().apply(entry.getKey()));
             value.writeNullable(entry.getValue(), out);
         }
         out.writeEndObject();
+    }
+
+    /** Differs from all other keys, because a parser would drop one of two equal ones. */
+    private String nameOfNull(Map<?, ?> map) {
+        Set<String> taken =
+                map.keySet().stream().filter(Objects::nonNull).map(key.text()).collect(Collectors.toSet());
+        String name = "null";
+        while (taken.contains(name)) {
+            name += "_";
+        }
+        return name;
     }
 }

@@ -54,7 +54,10 @@ record Scalar(
         if (isText()) {
             out.writeString(text.apply(value));
         } else if (value instanceof Number number && !Double.isFinite(number.doubleValue())) {
-            throw new IOException("JSON has no number " + value + ".");
+            if (!(out instanceof FeedJson.Lenient)) {
+                throw new IOException("JSON has no number " + value + ".");
+            }
+            out.writeString(text.apply(value));
         } else {
             out.writeRawValue(text.apply(value));
         }
