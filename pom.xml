@@ -601,7 +601,7 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <!-- The internal packages. -->
-            <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.codec:io.murmuration.codec.*:io.murmuration.core.*:io.murmuration.data:io.murmuration.data.*:io.murmuration.machine.internal:io.murmuration.pekko:io.murmuration.security:io.murmuration.persistence.*:io.murmuration.tool.*:io.murmuration.spring.settings:io.murmuration.sharding.*:io.murmuration.testkit.sim.*</excludePackageNames>
+            <excludePackageNames>io.murmuration.actor:io.murmuration.actor.*:io.murmuration.codec:io.murmuration.codec.*:io.murmuration.core.*:io.murmuration.data:io.murmuration.data.*:io.murmuration.machine.internal:io.murmuration.pekko:io.murmuration.security:io.murmuration.persistence.*:io.murmuration.tool.*:io.murmuration.spring.offline:io.murmuration.spring.settings:io.murmuration.sharding.*:io.murmuration.testkit.sim.*</excludePackageNames>
             <quiet>true</quiet>
             <additionalJOptions>
               <option>-J-XX:TieredStopAtLevel=1</option>

@@ -37,9 +37,9 @@ final class TidyTest {
             "spring-boot-starter/");
 
     /** Packages whose types are public only so that their neighbors can use them. */
-    private static final Pattern INTERNAL = Pattern.compile(
-            "/io/murmuration/(actor|codec|core|data|pekko|security|http/json|spring/settings|bootstrap/(admin|health)|"
-                    + "(persistence|sharding|testkit/sim|tool)/\\w+)/");
+    private static final Pattern INTERNAL =
+            Pattern.compile("/io/murmuration/(actor|codec|core|data|pekko|security|http/json|spring/(offline|settings)|"
+                    + "bootstrap/(admin|health)|(persistence|sharding|testkit/sim|tool)/\\w+)/");
 
     private static final Pattern LINK = Pattern.compile("\\]\\(<?([^)\\s>]+)|^\\[[^\\]]+\\]: (\\S+)");
 

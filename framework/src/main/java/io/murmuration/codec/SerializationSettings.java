@@ -31,12 +31,18 @@ public final class SerializationSettings {
 
     /** The application's settings, for an ActorSystem without remoting and extensions. */
     public static Config of(ClassLoader loader) {
-        return ConfigFactory.parseString(SERIALIZATION_ONLY).withFallback(serializationSettings(loader));
+        return of(loader, ConfigFactory.empty());
+    }
+
+    /** The same, with settings that override application.conf, such as Spring's properties. */
+    public static Config of(ClassLoader loader, Config overrides) {
+        return ConfigFactory.parseString(SERIALIZATION_ONLY).withFallback(serializationSettings(loader, overrides));
     }
 
     /** Skips unresolved settings: application.conf may refer to variables that only a deployment sets. */
-    private static Config serializationSettings(ClassLoader loader) {
-        Config all = ConfigFactory.defaultOverrides()
+    private static Config serializationSettings(ClassLoader loader, Config overrides) {
+        Config all = overrides
+                .withFallback(ConfigFactory.defaultOverrides())
                 .withFallback(ConfigFactory.defaultApplication(loader))
                 .withFallback(ConfigFactory.defaultReferenceUnresolved(loader))
                 .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));

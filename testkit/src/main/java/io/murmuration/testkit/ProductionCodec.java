@@ -48,7 +48,7 @@ public final class ProductionCodec {
     }
 
     /** The application's settings, for an ActorSystem without remoting and extensions. */
-    private static Config localSettings() {
+    static Config localSettings() {
         return SerializationSettings.of(Thread.currentThread().getContextClassLoader());
     }
 }

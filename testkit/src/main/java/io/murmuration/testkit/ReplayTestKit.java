@@ -135,8 +135,8 @@ public final class ReplayTestKit {
 
     private static Result check(Path directory, String name, List<Group<?>> groups) {
         String what = "\"" + name + "\" in " + directory;
-        DirectoryReplay replay =
-                DirectoryReplay.run(directory, groups, Thread.currentThread().getContextClassLoader());
+        DirectoryReplay replay = DirectoryReplay.run(
+                directory, groups, Thread.currentThread().getContextClassLoader(), ProductionCodec.localSettings());
         RuntimeException failure = replay.failure();
         if (failure != null) {
             throw new AssertionError("This build cannot replay " + what + ". " + failure.getMessage(), failure);

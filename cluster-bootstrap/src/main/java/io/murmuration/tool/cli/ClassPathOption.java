@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -17,7 +18,8 @@ public final class ClassPathOption {
     @Option(
             names = "--class-path",
             paramLabel = "PATH",
-            description = "The application's jars and directories, as for java -cp (default: CLASSPATH).")
+            description = "The application's Spring Boot jar, or its jars and directories as for java -cp"
+                    + " (default: CLASSPATH).")
     private @Nullable String given;
 
     /** Prefers the tool's own classes, so that it uses the library versions that it was tested with. */
@@ -43,11 +45,26 @@ public final class ClassPathOption {
             try (DirectoryStream<Path> jars =
                     Files.newDirectoryStream(Path.of(entry.substring(0, entry.length() - 1)), "*.{jar,JAR}")) {
                 for (Path jar : jars) {
-                    urls.add(jar.toUri().toURL());
+                    add(jar, urls);
                 }
             }
         } else if (!entry.isEmpty()) {
-            urls.add(Path.of(entry).toUri().toURL());
+            add(Path.of(entry), urls);
+        }
+    }
+
+    private static void add(Path entry, List<URL> urls) throws IOException {
+        urls.add(entry.toUri().toURL());
+        try {
+            for (Path nested : Files.isRegularFile(entry) ? BootJar.unpack(entry) : List.<Path>of()) {
+                urls.add(nested.toUri().toURL());
+            }
+        } catch (ZipException notAJar) {
+            // Like java -cp, because Maven's class paths can list POM files.
+            if (entry.toString().endsWith(".jar")) {
+                System.err.println(
+                        entry + " is ignored, because it is not a valid jar (" + notAJar.getMessage() + ").");
+            }
         }
     }
 }

@@ -43,8 +43,14 @@ final class Application implements AutoCloseable {
     final ClassLoader loader;
     private final Object definition;
     private final ActorSystem<Void> system;
+    private final Runnable finalCheck;
 
     Application(Object definition, ClassLoader loader, ActorSystem<Void> system) {
+        this(definition, loader, system, () -> {});
+    }
+
+    private Application(Object definition, ClassLoader loader, ActorSystem<Void> system, Runnable finalCheck) {
+        this.finalCheck = finalCheck;
         this.loader = loader;
         this.definition = definition;
         this.system = system;
@@ -56,14 +62,26 @@ final class Application implements AutoCloseable {
     }
 
     static Application start(Object definition, ClassLoader loader) {
-        Config config = ConfigFactory.parseString(QUIET).withFallback(SerializationSettings.of(loader));
+        return start(definition, loader, ConfigFactory.empty(), () -> {});
+    }
+
+    /**
+     * The overrides replace settings of application.conf. The check runs on {@link #close}, and can fail the command.
+     */
+    static Application start(Object definition, ClassLoader loader, Config overrides, Runnable finalCheck) {
+        Config config = ConfigFactory.parseString(QUIET).withFallback(SerializationSettings.of(loader, overrides));
         return new Application(
                 definition,
                 loader,
                 ActorSystem.create(
                         Behaviors.empty(),
                         "murmuration-tool",
-                        BootstrapSetup.create(config).withClassloader(loader)));
+                        BootstrapSetup.create(config).withClassloader(loader)),
+                finalCheck);
+    }
+
+    Config settings() {
+        return system.settings().config();
     }
 
     Codec codecOf(StateMachine<?> any) {
@@ -132,7 +150,7 @@ final class Application implements AutoCloseable {
 
     /** Whether the application's configuration lets a group have a feature level. */
     boolean allows(int featureLevel) {
-        String highest = system.settings().config().getString("murmuration.feature-level-max");
+        String highest = settings().getString("murmuration.feature-level-max");
         return !highest.matches("[0-9]{1,9}") || Integer.parseInt(highest) >= featureLevel;
     }
 
@@ -164,5 +182,6 @@ final class Application implements AutoCloseable {
     @Override
     public void close() {
         system.terminate();
+        finalCheck.run();
     }
 }

@@ -62,9 +62,11 @@ public final class CheckReleaseCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         return Failures.explained(() -> {
+            ReleaseReport report;
             try (Application application = definition.load()) {
-                return print(check(application, backup, replay, output::progress));
+                report = check(application, backup, replay, output::progress);
             }
+            return print(report);
         });
     }
 
@@ -99,7 +101,10 @@ public final class CheckReleaseCommand implements Callable<Integer> {
         if (replay == null) {
             report.skipped("A backup has no log, so changed folds were not looked for. Pass --replay for that.");
         } else {
-            add(DirectoryReplay.run(replay, groups, application.loader), stored.describe() + " in " + replay, report);
+            add(
+                    DirectoryReplay.run(replay, groups, application.loader, application.settings()),
+                    stored.describe() + " in " + replay,
+                    report);
         }
         return report;
     }

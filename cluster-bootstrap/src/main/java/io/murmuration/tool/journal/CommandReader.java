@@ -11,6 +11,7 @@ import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.request.OmittedCommand;
 import io.murmuration.pekko.PekkoInternals;
+import io.murmuration.tool.cli.SpringBridge;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HexFormat;
@@ -75,7 +76,8 @@ final class CommandReader implements AutoCloseable {
     /** Starts serialization. If the application's configuration is unusable, prints a note and uses the defaults. */
     static CommandReader open(ClassLoader loader, PrintWriter notes) {
         try {
-            return started(ConfigFactory.load(loader), loader);
+            Config properties = new SpringBridge(loader).load(null).settings();
+            return started(properties.withFallback(ConfigFactory.load(loader)), loader);
         } catch (Exception | LinkageError e) {
             // Scala throws checked exceptions without declaring them, for example for a missing class.
             notes.println("The application's configuration cannot be loaded (" + e.getMessage()

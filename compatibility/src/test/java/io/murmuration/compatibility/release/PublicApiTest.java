@@ -31,7 +31,7 @@ final class PublicApiTest {
     /** Any other package of a library counts as API, so a new one fails this test until it is listed or named here. */
     private static final Pattern INTERNAL = Pattern.compile("io\\.murmuration\\.("
             + "(actor|codec|core|data|pekko|rocksdb|security)" // with their subpackages
-            + "|(http\\.json|machine\\.internal|spring\\.settings)" // likewise
+            + "|(http\\.json|machine\\.internal|spring\\.(offline|settings))" // likewise
             + "|(bootstrap|persistence|sharding|testkit\\.sim|tool)\\.[a-z]+" // only the subpackages
             + ")\\..+");
 

@@ -40,11 +40,11 @@ public record DirectoryReplay(
             pekko.loglevel = WARNING
             """;
 
-    /** Replays groups that have the same types, with the classes and the configuration of a class loader. */
-    public static DirectoryReplay run(Path directory, List<Group<?>> groups, ClassLoader loader) {
+    /** Replays groups that have the same types, with the application's classes and {@link SerializationSettings}. */
+    public static DirectoryReplay run(Path directory, List<Group<?>> groups, ClassLoader loader, Config application) {
         try (JournalInspection original = JournalInspection.of(directory);
                 DirectoryCopy copy = DirectoryCopy.of(original.folder())) {
-            Config settings = settings(original.node(), copy).withFallback(SerializationSettings.of(loader));
+            Config settings = settings(original.node(), copy).withFallback(application);
             ActorSystem<Void> system = ActorSystem.create(
                     Behaviors.empty(),
                     "murmuration-replay",

@@ -1,6 +1,7 @@
 package io.murmuration.spring.settings;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -41,6 +43,13 @@ public final class EnvironmentSettings {
     private static final Pattern INDEX = Pattern.compile("\\d{1,6}");
     private static final List<String> ADDRESSES = List.of(KnownKeys.MURMURATION, "addresses");
     private static final String NOT_ADDRESSES = " must be a map, or comma-separated pairs of name=host:port.";
+    private static final List<String> DATA_PATHS = List.of(
+            "pekko.serialization",
+            "pekko.actor.serializers",
+            "pekko.actor.serialization-bindings",
+            "pekko.actor.serialization-identifiers",
+            "pekko.actor.allow-java-serialization",
+            "murmuration.feature-level-max");
     private static final int NO_INDEX = -1;
     private static final Logger LOG = LoggerFactory.getLogger(EnvironmentSettings.class);
 
@@ -76,8 +85,22 @@ public final class EnvironmentSettings {
      * @throws NodeStartException if properties are unknown or malformed; the message lists them all
      */
     public static Config read(ConfigurableEnvironment environment, Config overrides) {
+        return read(environment, overrides, name -> true);
+    }
+
+    /** Reads only the settings that decide how data is stored. The others may need variables that only a node has. */
+    public static Config readForData(ConfigurableEnvironment environment, Config overrides) {
+        return read(
+                environment,
+                DATA_PATHS.stream().map(overrides::withOnlyPath).reduce(ConfigFactory.empty(), Config::withFallback),
+                name -> DATA_PATHS.stream()
+                        .map(KnownKeys::relaxed)
+                        .anyMatch(KnownKeys.relaxed(name.replaceAll("[\\[\\]]", ""))::startsWith));
+    }
+
+    private static Config read(ConfigurableEnvironment environment, Config overrides, Predicate<String> wanted) {
         EnvironmentSettings settings = new EnvironmentSettings(environment, overrides);
-        environment.getPropertySources().forEach(settings::scan);
+        environment.getPropertySources().forEach(source -> settings.scan(source, wanted));
         Config config = settings.toConfig();
         if (!settings.ignored.isEmpty()) {
             LOG.warn("These are not settings of Murmuration and have no effect: {}", settings.ignored);
@@ -89,11 +112,12 @@ public final class EnvironmentSettings {
         return config;
     }
 
-    private void scan(PropertySource<?> source) {
+    private void scan(PropertySource<?> source, Predicate<String> wanted) {
         if (source instanceof CompositePropertySource composite) {
-            composite.getPropertySources().forEach(this::scan);
+            composite.getPropertySources().forEach(part -> scan(part, wanted));
         } else if (source instanceof EnumerablePropertySource<?> enumerable) {
-            for (String name : enumerable.getPropertyNames()) {
+            for (String name :
+                    Stream.of(enumerable.getPropertyNames()).filter(wanted).toList()) {
                 if (VARIABLE.matcher(name).matches()) {
                     addVariable(property(source, name));
                 } else if (PROPERTY.matcher(name).matches()) {
