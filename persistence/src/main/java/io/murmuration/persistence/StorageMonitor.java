@@ -104,6 +104,17 @@ public final class StorageMonitor {
                 store.getTotalSpace()));
     }
 
+    /**
+     * {@return the highest sequence number that is stored so far, or 0; it does not wait for writes in flight}
+     *
+     * @param persistenceId the owner of the events
+     * @since 0.5.0
+     */
+    public long highestSequenceNr(String persistenceId) {
+        Opened storage = opened;
+        return storage == null ? 0 : storage.journal().storedSequenceNr(persistenceId);
+    }
+
     private static long bytesIn(Path folder) throws IOException {
         long bytes = 0;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {

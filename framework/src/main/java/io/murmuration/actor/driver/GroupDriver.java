@@ -59,6 +59,11 @@ public final class GroupDriver implements Bootstrap.Port {
             return null;
         }
 
+        /** The argument for {@link Bootstrap#holdBack}. */
+        default @Nullable String heldBack() {
+            return null;
+        }
+
         /** Called only after {@link #startActors}. */
         void toLog(LogMessage message);
 
@@ -122,6 +127,7 @@ public final class GroupDriver implements Bootstrap.Port {
     public void start() {
         core.contacts(host.nodes());
         core.suggested(host.suggested());
+        core.holdBack(journal.group() == null ? host.heldBack() : null);
         perform(core.start(journal));
         keepTicking();
     }
@@ -249,6 +255,7 @@ public final class GroupDriver implements Bootstrap.Port {
     private void tick() {
         ticking = false;
         if (replica == null) {
+            core.holdBack(host.heldBack());
             reporter.reportObstacle(false);
             core.contacts(host.nodes());
             core.suggested(host.suggested());

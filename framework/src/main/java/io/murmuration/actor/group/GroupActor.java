@@ -48,6 +48,7 @@ public final class GroupActor implements ReplicaLifecycle.Host {
     private final ReplicaLifecycle.Settings settings;
     private final ReplicaLifecycle lifecycle;
     private final ReplayMismatches mismatches;
+    private final @Nullable RestoredNamesake namesake;
     private @Nullable ReplicaActors actors;
     private @Nullable ActorRef<Void> eraser;
     private boolean ended;
@@ -55,6 +56,7 @@ public final class GroupActor implements ReplicaLifecycle.Host {
     private GroupActor(GroupContext context, StartMode mode, DeletionProgress deletion) {
         this.context = context;
         this.deletion = deletion;
+        this.namesake = mode.create() || mode.placed() ? null : new RestoredNamesake(context);
         GroupSettings given = context.settings();
         this.settings = new ReplicaLifecycle.Settings(
                 given.node(),
@@ -205,7 +207,7 @@ public final class GroupActor implements ReplicaLifecycle.Host {
     @Override
     public ReplicaLifecycle.Actors recover() {
         context.timers().cancelAll();
-        actors = new ReplicaActors(context, lifecycle);
+        actors = new ReplicaActors(context, lifecycle, namesake);
         return actors;
     }
 

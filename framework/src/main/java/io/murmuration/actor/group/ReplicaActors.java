@@ -64,6 +64,7 @@ import org.slf4j.Logger;
 final class ReplicaActors implements ReplicaLifecycle.Actors {
     private final GroupContext context;
     private final ReplicaLifecycle lifecycle;
+    private final @Nullable RestoredNamesake namesake;
     private final ActorRef<StoreMessage> store;
     private final List<ActorRef<?>> living = new ArrayList<>();
     private @Nullable ReplicaContext replica;
@@ -77,9 +78,10 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
     private String unreadableTable = "";
 
     /** Starts the store, which reads the journal. */
-    ReplicaActors(GroupContext context, ReplicaLifecycle lifecycle) {
+    ReplicaActors(GroupContext context, ReplicaLifecycle lifecycle, @Nullable RestoredNamesake namesake) {
         this.context = context;
         this.lifecycle = lifecycle;
+        this.namesake = namesake;
         this.store = watch(
                 StoreActor.spawn(context.actor(), context.group().name(), context.settings(), context.recorder()));
     }
@@ -299,6 +301,11 @@ final class ReplicaActors implements ReplicaLifecycle.Actors {
     @Override
     public Collection<String> nodes() {
         return context.routes().nodes();
+    }
+
+    @Override
+    public @Nullable String heldBack() {
+        return namesake == null ? null : namesake.obstacle();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.murmuration.actor.driver.Erasure;
 import io.murmuration.actor.replica.StoreActor;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
@@ -21,16 +22,24 @@ import scala.Option;
 public final class ReplicaProbe {
     private final String group;
     private final GroupSettings settings;
+    private final Predicate<Object> wanted;
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
 
-    private ReplicaProbe(String group, GroupSettings settings) {
+    private ReplicaProbe(String group, GroupSettings settings, Predicate<Object> wanted) {
+        this.wanted = wanted;
         this.group = group;
         this.settings = settings;
     }
 
     /** Starts a probe, which completes its result on an actor's thread. */
     public static CompletableFuture<Boolean> start(ActorSystem<?> system, String group, GroupSettings settings) {
-        ReplicaProbe probe = new ReplicaProbe(group, settings);
+        return start(system, group, settings, Erasure::showsReplica);
+    }
+
+    /** Looks for a certain record instead. */
+    static CompletableFuture<Boolean> start(
+            ActorSystem<?> system, String group, GroupSettings settings, Predicate<Object> wanted) {
+        ReplicaProbe probe = new ReplicaProbe(group, settings, wanted);
         Props props = Props.create(Parent.class, () -> probe.new Parent()).withDispatcher(settings.dispatcher());
         ((ExtendedActorSystem) system.classicSystem()).systemActorOf(props, "murmuration-probe-" + UUID.randomUUID());
         return probe.result;
@@ -95,7 +104,7 @@ public final class ReplicaProbe {
                         result.complete(found);
                         getContext().stop(getSelf());
                     })
-                    .matchAny(record -> found |= Erasure.showsReplica(record))
+                    .matchAny(record -> found |= wanted.test(record))
                     .build();
         }
 

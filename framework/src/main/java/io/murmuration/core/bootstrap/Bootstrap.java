@@ -127,6 +127,9 @@ public final class Bootstrap {
 
     private boolean notAdded;
 
+    /** See {@link #holdBack}. */
+    private @Nullable String heldBack;
+
     /** Null unless this node holds a restored backup and has not joined a group. */
     private @Nullable RestoredMembers restored;
 
@@ -223,6 +226,20 @@ public final class Bootstrap {
         suggested = nodes == null ? null : List.copyOf(nodes);
     }
 
+    /**
+     * Keeps this node from bootstrapping an empty group, and from helping another node to. It can still join a group
+     * that exists, or start from a backup. May precede {@link #start}.
+     *
+     * @param why the explanation, which is empty while the node is still finding out, or null to let it continue
+     */
+    public void holdBack(@Nullable String why) {
+        heldBack = why;
+    }
+
+    private boolean reportsHold() {
+        return heldBack != null && !heldBack.isEmpty() && group == null && restored == null;
+    }
+
     /** Repeats the requests. The shell calls it every T/2 until the node has joined. */
     public List<Effect> tick() {
         unconfirmedTicks = Math.min(unconfirmedTicks + 1, FORGET_TICKS);
@@ -302,6 +319,9 @@ public final class Bootstrap {
         if (restored != null) {
             return Optional.of(restored.obstacle());
         }
+        if (reportsHold()) {
+            return Optional.ofNullable(heldBack);
+        }
         if (!withBackup.isEmpty()) {
             return Optional.of(BootstrapMessages.lacksBackup(node, withBackup));
         }
@@ -324,7 +344,7 @@ public final class Bootstrap {
      * @return false if there is no obstacle, or if waiting may remove it
      */
     public boolean needsOperator() {
-        return obstacle != null || (restored != null && restored.hasConflict());
+        return obstacle != null || reportsHold() || (restored != null && restored.hasConflict());
     }
 
     /** {@return whether the application chooses the group's members} */
@@ -461,6 +481,7 @@ public final class Bootstrap {
     private boolean complete() {
         return founds
                 && obstacle == null
+                && heldBack == null
                 && withBackup.isEmpty()
                 && empty.keySet().containsAll(others)
                 && contacts.asked();
@@ -472,6 +493,9 @@ public final class Bootstrap {
         }
         if (restored != null) {
             return inFlight == null ? List.of(new Send(to, restored.announcement())) : List.of();
+        }
+        if (heldBack != null) {
+            return List.of();
         }
         return inFlight == null ? List.of(new Send(to, new Empty(self.incarnation()))) : List.of();
     }

@@ -57,6 +57,31 @@ class BootstrapTest {
     }
 
     @Test
+    void aNodeThatIsHeldBackTakesNoPartInABootstrap() {
+        Bootstrap n1 = prepared(N1);
+        n1.holdBack("It has a namesake.");
+        n1.on("n2", new Empty(N2.incarnation()));
+
+        assertThat(n1.on("n3", new Empty(N3.incarnation()))).isEmpty();
+        assertThat(n1.on("n2", new BootstrapProbe())).isEmpty();
+        assertThat(n1.obstacle()).contains("It has a namesake.");
+        assertThat(n1.needsOperator()).isTrue();
+
+        n1.holdBack(null);
+        assertThat(n1.tick()).containsExactly(new Persist(new Founded(GROUP, ALL)));
+    }
+
+    @Test
+    void aNodeThatIsHeldBackJoinsAGroupThatExists() {
+        Bootstrap n2 = prepared(N2);
+        n2.holdBack("It has a namesake.");
+
+        assertThat(n2.on("n1", new GroupExists(GROUP, ALL, ALL))).containsExactly(new Persist(new Founded(GROUP, ALL)));
+        n2.written();
+        assertThat(n2.obstacle()).isEmpty();
+    }
+
+    @Test
     void bootstrapsOnceEveryInitialMemberReportsEmpty() {
         Bootstrap n1 = prepared(N1);
 

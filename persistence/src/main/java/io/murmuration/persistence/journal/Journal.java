@@ -213,6 +213,12 @@ public final class Journal implements AutoCloseable {
         return request.answer();
     }
 
+    /** Like {@link #highestSequenceNr}, without waiting for the writes in flight. */
+    public long storedSequenceNr(String persistenceId) {
+        var stream = index.stream(persistenceId);
+        return stream == null ? 0 : stream.highest();
+    }
+
     /** Passes at most {@code max} live events of a range to the sink, on a thread of the executor. */
     public CompletionStage<Void> replay(
             String persistenceId, long from, long to, long max, EventSink sink, Executor executor) {
