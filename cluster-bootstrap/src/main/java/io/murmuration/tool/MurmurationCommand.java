@@ -33,9 +33,11 @@ import io.murmuration.tool.recovery.RestoreCommand;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStreamWriter;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -111,13 +113,22 @@ public final class MurmurationCommand implements Runnable {
      * @param arguments the command and its options, see {@code --help}
      */
     public static void main(String[] arguments) {
+        // A program that calls this method must not be run twice.
+        if (StackWalker.getInstance().walk(Stream::count) == 1) {
+            Utf8Relaunch.runIfNeeded(arguments).ifPresent(System::exit);
+        }
         // The tool has no logging backend, which SLF4J would warn about.
         System.getProperties().putIfAbsent("slf4j.internal.verbosity", "ERROR");
         PrintWriter out = new PrintWriter(
                 new OutputStreamWriter(new FileOutputStream(FileDescriptor.out), StandardCharsets.UTF_8));
+        CommandLine line = line().setOut(out);
+        if (Utf8Relaunch.isAsciiLocale()) {
+            System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
+            line.setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+        }
         // Keep whatever the application's classes log or print out of the result.
         System.setOut(System.err);
-        int code = line().setOut(out).execute(arguments);
+        int code = line.execute(arguments);
         out.flush();
         System.exit(code);
     }
@@ -127,6 +138,7 @@ public final class MurmurationCommand implements Runnable {
         CommandLine root = new CommandLine(new MurmurationCommand());
         IParameterExceptionHandler usage = root.getParameterExceptionHandler();
         return root.setCaseInsensitiveEnumValuesAllowed(true)
+                .setExecutionStrategy(MurmurationCommand::executeIntact)
                 .setParameterExceptionHandler((thrown, arguments) -> {
                     // The value of an unknown option would otherwise be reported as an invalid parameter.
                     List<String> unknown = thrown.getCommandLine().getUnmatchedArguments();
@@ -137,6 +149,15 @@ public final class MurmurationCommand implements Runnable {
                     return usage.handleParseException(failure, arguments);
                 })
                 .setExecutionExceptionHandler(MurmurationCommand::report);
+    }
+
+    private static int executeIntact(ParseResult parsed) {
+        if (parsed.expandedArgs().stream().anyMatch(Utf8Relaunch::isGarbled)) {
+            throw new ParameterException(
+                    parsed.commandSpec().commandLine(),
+                    "An argument has characters that this locale lacks. Set LC_ALL to an installed UTF-8 locale.");
+        }
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     private static int report(Exception failure, CommandLine line, ParseResult parsed) {
