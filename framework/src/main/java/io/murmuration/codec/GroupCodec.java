@@ -244,6 +244,10 @@ public class GroupCodec implements Codec {
         return valueForms;
     }
 
+    StateTypes stateTypes() {
+        return stateTypes;
+    }
+
     Encoded encodeAs(Object value, JavaType declared) {
         return checked(value, true, () -> declared).encoded();
     }

@@ -159,4 +159,8 @@ final class StateTypes {
                         && variable.getName().equals(parameter))
                 .flatMap(field -> Stream.ofNullable(InstanceFields.read(field, value)));
     }
+
+    boolean knows(String className) {
+        return known.containsKey(className);
+    }
 }

@@ -40,9 +40,13 @@ public final class ValueJson {
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNameLength(Integer.MAX_VALUE)
+                    .maxNumberLength(Integer.MAX_VALUE)
+                    // A document encloses its values.
+                    .maxNestingDepth(StreamReadConstraints.DEFAULT_MAX_DEPTH + 8)
                     .build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
             .build();
 
     private static final ObjectMapper TREES = new ObjectMapper(FACTORY);
@@ -125,10 +129,18 @@ public final class ValueJson {
     }
 
     private static Text write(Object value, CborMapping mapping) throws IOException {
+        try {
+            return write(value, mapping, WriteMode.TAGGED);
+        } catch (JsonMappingException nullKey) {
+            return write(value, mapping, WriteMode.ESCAPED);
+        }
+    }
+
+    private static Text write(Object value, CborMapping mapping, WriteMode mode) throws IOException {
         Map<String, Integer> tags = new LinkedHashMap<>();
         ByteArrayBuilder bytes = new ByteArrayBuilder();
         try (JsonTags.Writing out = new JsonTags.Writing(FACTORY.createGenerator(bytes), tags)) {
-            mapping.writeJson(value, out);
+            mapping.writeJson(value, mode, out);
         }
         return new Text(mapping.manifest(), bytes.toByteArray(), tags);
     }
@@ -168,6 +180,11 @@ public final class ValueJson {
     /** Encodes a value that {@link #read} has returned. A generic one does not show its type. */
     public Encoded encode(Object value, String type) {
         return codec.encodeAs(value, formOf(type).mapping().type());
+    }
+
+    /** Whether the group's values may contain the class with this name. */
+    public boolean mayContain(String className) {
+        return codec.stateTypes().knows(className);
     }
 
     /** The stored fields of a class, with their types. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.bootstrap.admin.json.AdminJson;
 import io.murmuration.bootstrap.admin.json.NodeDocuments.ApiError;
 import io.murmuration.bootstrap.admin.json.NodeDocuments.NodeName;
+import io.murmuration.codec.ValueJson;
 import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeClient {
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
     private static final Duration DOWNLOAD_STALL_TIMEOUT = Duration.ofSeconds(30);
-    private static final ObjectMapper MAPPER = new ObjectMapper()
+    private static final ObjectMapper MAPPER = new ObjectMapper(ValueJson.FACTORY.copy())
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
@@ -197,7 +198,7 @@ public final class NodeClient {
 
     private static JsonNode parse(byte[] body) {
         try {
-            return MAPPER.readTree(body);
+            return MAPPER.readTree(new String(body, StandardCharsets.UTF_8));
         } catch (IOException notJson) {
             return MAPPER.missingNode();
         }

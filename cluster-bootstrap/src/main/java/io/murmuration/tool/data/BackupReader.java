@@ -76,6 +76,7 @@ final class BackupReader {
             layout = new Layout(shards.get(0).info().group(), 0, Layout.DEFAULT_REPLICAS);
             taken = shards.get(0).info().taken();
         }
+        SqlDates.chooseTimeZone(application);
         this.application = application;
         this.schema = application.hasEntities() ? new SourceSchema(application) : null;
         this.codec = application.codecOf(layout);

@@ -4,9 +4,14 @@ import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** Gives the failures of the data commands their last sentence. */
 final class Failures {
+    /** A node's compiled code needs far less stack for a deeply nested value than a tool that has just started. */
+    private static final long STACK_BYTES = 64 << 20;
+
     private Failures() {}
 
     @FunctionalInterface
@@ -16,6 +21,16 @@ final class Failures {
 
     /** Runs work that publishes its result only at its end. */
     static <T> T explained(Work<T> work) {
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> run(work), task -> new Thread(null, task, "murmuration-data", STACK_BYTES).start())
+                    .join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+        }
+    }
+
+    private static <T> T run(Work<T> work) {
         String nothing = " Nothing was written.";
         try {
             return work.run();

@@ -155,8 +155,8 @@ public final class CborMapping {
         }
     }
 
-    public void writeJson(Object value, JsonTags.Writing out) throws IOException {
-        Objects.requireNonNull(writers.get(WriteMode.TAGGED)).writeValue(out, value);
+    public void writeJson(Object value, WriteMode mode, JsonTags.Writing out) throws IOException {
+        Objects.requireNonNull(writers.get(mode)).writeValue(out, value);
     }
 
     public boolean migrates() {

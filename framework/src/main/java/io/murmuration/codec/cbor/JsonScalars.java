@@ -1,7 +1,9 @@
 package io.murmuration.codec.cbor;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
@@ -30,10 +32,12 @@ import java.time.ZonedDateTime;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces each {@link ScalarReader} by one for JSON from other programs. It accepts a number or a boolean in quotes,
@@ -96,6 +100,9 @@ public final class JsonScalars extends BeanDeserializerModifier {
         if (!(standard instanceof ScalarReader)) {
             return standard;
         }
+        if (type.getName().equals(TaggedValues.TIMESTAMP)) {
+            return new TimestampReader(standard.getDelegatee());
+        }
         Class<?> boxed = type.isPrimitive() ? ClassUtil.wrapperType(type) : type;
         return PARSERS.containsKey(boxed) ? new TextReader(standard.getDelegatee(), boxed) : standard.getDelegatee();
     }
@@ -125,6 +132,39 @@ public final class JsonScalars extends BeanDeserializerModifier {
     public JsonDeserializer<?> modifyArrayDeserializer(
             DeserializationConfig config, ArrayType type, BeanDescription description, JsonDeserializer<?> standard) {
         return replaced(type.getRawClass(), standard);
+    }
+
+    /** Jackson would keep only the milliseconds. It still reads the other forms, and those of a {@code @JsonFormat}. */
+    private static final class TimestampReader extends DelegatingDeserializer {
+        private static final long serialVersionUID = 1L;
+
+        TimestampReader(JsonDeserializer<?> standard) {
+            super(standard);
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> standard) {
+            return new TimestampReader(standard);
+        }
+
+        @Override
+        public JsonDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property)
+                throws JsonMappingException {
+            JsonDeserializer<?> own = super.createContextual(context, property);
+            JsonFormat.Value format = findFormatOverrides(context, property, handledType());
+            return format != null && (format.hasPattern() || format.hasTimeZone()) ? own.getDelegatee() : own;
+        }
+
+        @Override
+        public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            try {
+                Optional<Instant> exact = TimeInput.assumingUtc(in.getText().strip());
+                return exact.isPresent() ? TaggedValues.Timestamps.of(exact.get()) : super.deserialize(in, context);
+            } catch (BadValue | DateTimeException invalid) {
+                throw JsonMappingException.from(
+                        in, "It " + (invalid instanceof BadValue ? invalid.getMessage() : "is not a valid time."));
+            }
+        }
     }
 
     private static final class TextReader extends DelegatingDeserializer {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class TaggedValues {
 
     /** By name, so that the module java.sql is needed only where its class is used. */
-    private static final String TIMESTAMP = "java.sql.Timestamp";
+    static final String TIMESTAMP = "java.sql.Timestamp";
 
     private TaggedValues() {}
 
@@ -126,7 +126,7 @@ final class TaggedValues {
                 return BitSet.valueOf(in.getBinaryValue());
             }
             if (tag == CborTags.TIMESTAMP && Date.class.isAssignableFrom(type)) {
-                return Timestamps.parse(in.getText());
+                return Timestamps.of(Instant.parse(in.getText()));
             }
             if (tag == CborTags.RELATIVE_PATH && (type == File.class || type == Path.class)) {
                 return type == File.class ? new File(in.getText()) : Path.of(in.getText());
@@ -135,9 +135,9 @@ final class TaggedValues {
         }
     }
 
-    private static final class Timestamps {
-        static Object parse(String instant) {
-            return java.sql.Timestamp.from(Instant.parse(instant));
+    static final class Timestamps {
+        static Object of(Instant instant) {
+            return java.sql.Timestamp.from(instant);
         }
     }
 }

@@ -8,6 +8,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.TemporalAccessor;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,6 +27,14 @@ public final class TimeInput {
 
     public static Instant instant(String text) {
         return Instant.parse(iso(text, true));
+    }
+
+    /** Reads a time without an offset as UTC. Empty if the text has another form. */
+    public static Optional<Instant> assumingUtc(String text) {
+        Matcher parts = TIMESTAMP.matcher(text);
+        return parts.matches()
+                ? Optional.of(instant(parts.group("offset") == null ? text + "Z" : text))
+                : Optional.empty();
     }
 
     public static OffsetDateTime withOffset(String text) {
