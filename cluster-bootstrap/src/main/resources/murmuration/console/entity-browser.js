@@ -72,7 +72,10 @@ export class EntityBrowser {
     const button = (key, label, next) => h('button', {key, type: 'button', onclick: () => this.#load(next)}, label);
     return [
       h('div.choices', null,
-        json.entities?.map(({key}) => button(`key ${key}`, h('bdi', null, key), {kind: query.kind, key})),
+        json.entities?.map(({key, shard}) =>
+          button(`key ${shard} ${key}`, h('bdi', null, key), {kind: query.kind, key, shard})),
+        json.otherShards?.map(shard =>
+          button(`shard ${shard}`, `Also in shard ${shard}`, {kind: query.kind, key: query.key, shard})),
         json.next && button('next', query.key ? 'More rows' : 'Next page', {...query, after: json.next})),
       h('pre', {tabindex: 0}, indented(text)),
     ];

@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * Builds a sample of a type, with every component filled, to check that the type survives encoding. Successive scalar
@@ -47,9 +48,16 @@ final class SampleValues {
 
     private final TypeFactory factory;
     private final Deque<Class<?>> under = new ArrayDeque<>();
+    private final UnaryOperator<Object> scalars;
     private long count;
 
     SampleValues(TypeFactory factory) {
+        this(factory, UnaryOperator.identity());
+    }
+
+    /** Passes each scalar through a function, which may replace it. */
+    SampleValues(TypeFactory factory, UnaryOperator<Object> scalars) {
+        this.scalars = scalars;
         this.factory = factory;
     }
 
@@ -77,7 +85,7 @@ final class SampleValues {
         Class<?> raw = type.getRawClass();
         LongFunction<Object> plain = PLAIN.get(raw);
         if (plain != null) {
-            return plain.apply(++count);
+            return scalars.apply(plain.apply(++count));
         }
         if (raw.isEnum()) {
             return constant(raw);

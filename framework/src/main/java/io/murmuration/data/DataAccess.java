@@ -17,6 +17,11 @@ public interface DataAccess {
         return 0;
     }
 
+    /** False if an entity may be in any shard, or in several, instead of in that of its key. */
+    default boolean routesByEntityKey() {
+        return true;
+    }
+
     /** The nodes that may hold, or may have held, a shard. */
     default Collection<String> hosts() {
         return List.of();

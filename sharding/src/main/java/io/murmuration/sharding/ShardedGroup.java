@@ -54,18 +54,21 @@ public final class ShardedGroup<S> {
     private final Map<Class<?>, Function<Object, String>> keys;
     private final ShardSettings settings;
     private final @Nullable String role;
+    private final boolean byEntityKey;
 
     private ShardedGroup(
             Group<S> group,
             Class<?> commands,
             Map<Class<?>, Function<Object, String>> keys,
             ShardSettings settings,
-            @Nullable String role) {
+            @Nullable String role,
+            boolean byEntityKey) {
         this.group = group;
         this.commands = commands;
         this.keys = Map.copyOf(keys);
         this.settings = settings;
         this.role = role;
+        this.byEntityKey = byEntityKey;
     }
 
     /**
@@ -105,7 +108,7 @@ public final class ShardedGroup<S> {
                                     : "; pass the sealed interface of all commands."));
             keys.put(type, command -> key.apply(commands.cast(command)));
         }
-        return new ShardedGroup<>(Group.of(name, machine), commands, keys, settings, null);
+        return new ShardedGroup<>(Group.of(name, machine), commands, keys, settings, null, false);
     }
 
     /**
@@ -126,7 +129,7 @@ public final class ShardedGroup<S> {
         ShardedGroup<Entities<E>> service = of(name, machine, schema.commands(), schema.commandKey(), settings);
         Map<Class<?>, Function<Object, String>> keys = new HashMap<>(service.keys);
         keys.putAll(schema.queryKeys());
-        return new ShardedGroup<>(service.group, service.commands, keys, settings, null);
+        return new ShardedGroup<>(service.group, service.commands, keys, settings, null, true);
     }
 
     /**
@@ -170,7 +173,7 @@ public final class ShardedGroup<S> {
                     all.put(type, query -> key.apply(queries.cast(query))) == null,
                     type.getSimpleName() + " has a key function already; remove one of the two.");
         }
-        return new ShardedGroup<>(group, commands, all, settings, role);
+        return new ShardedGroup<>(group, commands, all, settings, role, byEntityKey);
     }
 
     /**
@@ -190,7 +193,7 @@ public final class ShardedGroup<S> {
                     "The effect " + sent.getSimpleName() + " is a command, so it is sent to the shard of its key."
                             + " Remove its handler.");
         }
-        return new ShardedGroup<>(group.handling(type, handler), commands, keys, settings, role);
+        return new ShardedGroup<>(group.handling(type, handler), commands, keys, settings, role, byEntityKey);
     }
 
     /**
@@ -215,7 +218,7 @@ public final class ShardedGroup<S> {
      * @return a copy of this definition with the settings
      */
     public ShardedGroup<S> delivering(DeliverySettings settings) {
-        return new ShardedGroup<>(group.delivering(settings), commands, keys, this.settings, role);
+        return new ShardedGroup<>(group.delivering(settings), commands, keys, this.settings, role, byEntityKey);
     }
 
     /**
@@ -226,7 +229,7 @@ public final class ShardedGroup<S> {
      */
     public ShardedGroup<S> onRole(String clusterRole) {
         require(!clusterRole.isBlank(), "The role is empty; pass an entry of pekko.cluster.roles.");
-        return new ShardedGroup<>(group, commands, keys, settings, clusterRole);
+        return new ShardedGroup<>(group, commands, keys, settings, clusterRole, byEntityKey);
     }
 
     /**
@@ -238,7 +241,7 @@ public final class ShardedGroup<S> {
      * @since 0.3.0
      */
     public ShardedGroup<S> withSettings(ShardSettings size) {
-        return new ShardedGroup<>(group, commands, keys, Objects.requireNonNull(size), role);
+        return new ShardedGroup<>(group, commands, keys, Objects.requireNonNull(size), role, byEntityKey);
     }
 
     /**
@@ -260,7 +263,7 @@ public final class ShardedGroup<S> {
                 "The machine has other commands, queries or effects than that of " + name()
                         + "; define a new service.");
         Group<S> replaced = new Group<>(name(), machine, handlers(), delivery());
-        return new ShardedGroup<>(replaced, commands, keys, settings, role);
+        return new ShardedGroup<>(replaced, commands, keys, settings, role, byEntityKey);
     }
 
     /** {@return the service's name} */
@@ -351,6 +354,15 @@ public final class ShardedGroup<S> {
      */
     public boolean routes(Class<?> type) {
         return keys.containsKey(type);
+    }
+
+    /**
+     * {@return whether this service of entities was defined without a key function of its own}
+     *
+     * @since 0.5.0
+     */
+    public boolean routesByEntityKey() {
+        return byEntityKey;
     }
 
     private int route(Object request, String unknown) {

@@ -20,7 +20,9 @@ import io.murmuration.machine.Keys;
 import io.murmuration.machine.internal.FeedAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** The routes that show the entities of this node's groups and services, and purge them. */
@@ -70,20 +73,56 @@ record DataRoutes(LocalNode node) {
     }
 
     CompletionStage<ObjectNode> get(String name, RequestBody body) {
-        String key = body.allowing("kind", "key", "after", "limit").text("key");
+        String key = body.allowing("kind", "key", "after", "limit", "shard").text("key");
         if (!Keys.isValid(key)) {
             throw ApiException.badRequest(
                     "The key must have 1 to " + Keys.LENGTH_MAX + " characters of valid Unicode.");
         }
         DataAccess store = entitiesOf(name);
-        int shard = store.shardOf(key);
-        return read(store, shard, key, limitOf(body), body)
+        int limit = limitOf(body);
+        IntFunction<CompletionStage<ObjectNode>> reader = shard -> read(store, shard, key, limit, body)
+                .thenApply(found -> Documents.object().put("shard", shard).setAll(found));
+        int likely = body.has("shard") ? body.number("shard", store.shards() - 1) : store.shardOf(key);
+        return (body.has("shard") || store.routesByEntityKey()
+                        ? reader.apply(likely)
+                        : search(store.shards(), likely, reader))
                 .thenApply(found -> Documents.object()
                         .put("name", name)
                         .put("kind", body.text("kind"))
                         .put("key", key)
-                        .put("shard", shard)
                         .setAll(found.<ObjectNode>without("kinds")));
+    }
+
+    /** Asks all shards. An unavailable one fails the search only if no other has the entity. */
+    private static CompletionStage<ObjectNode> search(
+            int shards, int likely, IntFunction<CompletionStage<ObjectNode>> reader) {
+        List<CompletableFuture<ObjectNode>> reads = IntStream.range(0, shards)
+                .mapToObj(shard -> reader.apply(shard).toCompletableFuture())
+                .toList();
+        CompletableFuture<Void> all = CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new));
+        return all.handle((done, failure) -> {
+            List<ObjectNode> holders = reads.stream()
+                    .filter(read -> !read.isCompletedExceptionally())
+                    .map(CompletableFuture::join)
+                    .filter(found -> found.path("exists").asBoolean())
+                    .toList();
+            if (holders.isEmpty()) {
+                // A deleted entity may have left work behind. Each join throws if its shard has failed.
+                List<ObjectNode> working = reads.stream()
+                        .map(CompletableFuture::join)
+                        .filter(found -> !found.path("pending").isEmpty()
+                                || !found.path("timers").isEmpty())
+                        .toList();
+                return working.isEmpty() ? reads.get(likely).join() : working.get(0);
+            }
+            ObjectNode first = holders.get(0);
+            ArrayNode others = first.putArray("otherShards");
+            holders.stream().skip(1).forEach(found -> others.add(found.path("shard")));
+            if (failure != null) {
+                first.withArray("incomplete").add("otherShards");
+            }
+            return first;
+        });
     }
 
     CompletionStage<ObjectNode> list(String name, RequestBody body) {
@@ -100,17 +139,19 @@ record DataRoutes(LocalNode node) {
                         .setAll(merged(shards, limit)));
     }
 
-    /** The page ends at the last key of the first shard that has more. */
+    /** The page ends at the last key of the first shard that has more. Entities with equal keys share a page. */
     private static ObjectNode merged(List<ObjectNode> shards, int limit) {
-        NavigableMap<String, ObjectNode> all = new TreeMap<>(KeyRange::compare);
+        NavigableMap<String, List<ObjectNode>> all = new TreeMap<>(KeyRange::compare);
         Set<String> ends = new HashSet<>();
         for (int shard = 0; shard < shards.size(); shard++) {
             String key = "";
             for (JsonNode entity : shards.get(shard).path("entities")) {
                 key = entity.path("key").asText();
-                all.put(
-                        key,
-                        Documents.object().put("key", key).put("shard", shard).setAll((ObjectNode) entity));
+                all.computeIfAbsent(key, any -> new ArrayList<>())
+                        .add(Documents.object()
+                                .put("key", key)
+                                .put("shard", shard)
+                                .setAll((ObjectNode) entity));
             }
             if (shards.get(shard).path("more").asBoolean()) {
                 ends.add(key);
@@ -118,9 +159,9 @@ record DataRoutes(LocalNode node) {
         }
         ObjectNode page = Documents.object().set("kinds", shards.get(0).path("kinds"));
         ArrayNode entities = page.putArray("entities");
-        for (Map.Entry<String, ObjectNode> each : all.entrySet()) {
-            entities.add(each.getValue());
-            if (ends.contains(each.getKey()) || (entities.size() == limit && all.size() > limit)) {
+        for (Map.Entry<String, List<ObjectNode>> each : all.entrySet()) {
+            entities.addAll(each.getValue());
+            if (ends.contains(each.getKey()) || (entities.size() >= limit && all.higherKey(each.getKey()) != null)) {
                 return page.put("next", each.getKey());
             }
         }
@@ -154,7 +195,8 @@ record DataRoutes(LocalNode node) {
                 .thenApply(json -> {
                     ObjectNode found;
                     try {
-                        found = EXACT.readValue(json);
+                        // Jackson's parser of bytes refuses a map key with an unpaired surrogate.
+                        found = EXACT.readValue(new String(json, StandardCharsets.UTF_8));
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }

@@ -5,6 +5,7 @@ import io.murmuration.tool.cli.ExitCodes;
 import io.murmuration.tool.cli.Output;
 import io.murmuration.tool.client.NodeClient.Response;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -64,9 +65,13 @@ public final class EntityCommand {
         @Parameters(paramLabel = "KEY", description = "The entity's key.")
         private String key = "";
 
+        @Option(names = "--shard", paramLabel = "N", description = "The shard to read, if several have the key.")
+        private @Nullable Integer shard;
+
         @Override
         public Integer call() {
-            Lookup entity = show("get", Output.object().put("key", key), Lookup.class);
+            ObjectNode body = Output.object().put("key", key);
+            Lookup entity = show("get", shard == null ? body : body.put("shard", shard), Lookup.class);
             if (!entity.exists() && kind.isEmpty()) {
                 output.hint("If the machine has several kinds of entity, select one with --kind.");
             }

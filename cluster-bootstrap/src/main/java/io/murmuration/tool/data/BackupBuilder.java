@@ -24,6 +24,7 @@ import io.murmuration.machine.spi.EntityRefused;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.backup.BackupManifest;
+import io.murmuration.sharding.backup.EntityPlacement;
 import io.murmuration.sharding.placement.PlacementMachine;
 import io.murmuration.sharding.placement.PlacementMap;
 import io.murmuration.sharding.placement.ServiceIdentity;
@@ -86,8 +87,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
     private @Nullable StoredSchema source;
     private Instant taken = Instant.EPOCH;
     private boolean reshards;
-
-    private Item.@Nullable Owner lastRequired;
+    private @Nullable EntityPlacement placement;
 
     BackupBuilder(Application application, Plan plan) throws IOException {
         this.application = application;
@@ -113,6 +113,10 @@ final class BackupBuilder implements Item.Sink, Closeable {
             throw CommandException.unusable(
                     "Only entities can move to another number of shards. This machine has one state,"
                             + " which cannot be split.");
+        }
+        if (service != null && application.hasEntities()) {
+            Layout declared = application.layout();
+            placement = new EntityPlacement(service, cut.layout().groups(), declared == null || !declared.isSharded());
         }
         IntSummaryStatistics versions =
                 cut.shards().stream().mapToInt(Item.Shard::version).summaryStatistics();
@@ -176,7 +180,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
         }
         String entity = application.hasEntities() ? entityOf(item) : null;
         List<NewShard> targets = entity != null
-                ? List.of(shards.get(service == null ? 0 : service.shardOf(entity)))
+                ? List.of(shards.get(shardOf(entity, from, item)))
                 : reshards ? targetsWithoutEntity(item) : List.of(shards.get(from));
         for (NewShard shard : targets) {
             shard.origin = origin;
@@ -186,6 +190,15 @@ final class BackupBuilder implements Item.Sink, Closeable {
                 throw CommandException.unusable(String.valueOf(refused.getMessage()));
             }
         }
+    }
+
+    private int shardOf(String entity, int from, Item item) {
+        EntityPlacement rule = placement;
+        return rule == null
+                ? 0
+                : rule.shardOf(entity, from, item instanceof Item.Cell)
+                        .orElseThrow(() -> CommandException.unusable("The shard of the entity "
+                                + Printable.quoted(entity) + " is unknown. " + rule.refusal()));
     }
 
     /** The key of the entity that an item belongs to, or null if that is unknown. */
@@ -316,9 +329,8 @@ final class BackupBuilder implements Item.Sink, Closeable {
         application.requireDeclared("/" + owner.kind());
         Objects.requireNonNull(shard.cells).index(owner.kind(), cell.table(), key, cell.value());
         shard.add(key, Row.valueOf(cell.stored()));
-        if (!cell.table().isEmpty() && !owner.equals(lastRequired)) {
-            lastRequired = owner;
-            shard.require(Item.Owner.cellOf(owner));
+        if (!cell.table().isEmpty()) {
+            shard.require(owner);
         }
     }
 

@@ -60,7 +60,7 @@ final class CsvEntities {
                 in.beginRecord();
                 Line cells = new Line(header, records.next());
                 if (cells.check(in)) {
-                    sink.accept(0, columns.entityOf(header.names(), cells), origin + line);
+                    sink.accept(Item.NO_SHARD, columns.entityOf(header.names(), cells), origin + line);
                 }
             }
         } catch (BadField | CommandException | Codec.CodecException failure) {

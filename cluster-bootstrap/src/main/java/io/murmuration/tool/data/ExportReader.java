@@ -45,6 +45,7 @@ final class ExportReader {
     private final JsonLines lines;
     private final @Nullable SourceSchema schema;
     private final Item.Cut cut;
+    private final ExportedShards exportedShards;
 
     /** The classes that have been found to fit a kind or table. */
     private final Set<List<Object>> fitting = new HashSet<>();
@@ -59,13 +60,17 @@ final class ExportReader {
 
     /** Reads the lines before the data. */
     ExportReader(Application application, InputText in) throws IOException {
+        SqlDates.chooseTimeZone(application);
         this.application = application;
         this.file = in.file;
         this.lines = new JsonLines(in);
         this.schema = application.hasEntities() ? new SourceSchema(application) : null;
         in.allowLongRecords();
         try {
-            this.cut = readCut();
+            ExportLine source = readSource();
+            this.cut = readCut(source);
+            this.exportedShards = new ExportedShards(application, cut.layout());
+            exportedShards.readSource(source);
         } catch (BadField | CommandException failure) {
             throw BadField.at(file, lines.number(), failure);
         }
@@ -75,14 +80,17 @@ final class ExportReader {
         return cut.layout();
     }
 
-    private Item.Cut readCut() throws IOException {
+    private ExportLine readSource() throws IOException {
         if (!next("format").value().equals(Integer.toString(ExportFormat.VERSION))) {
             throw new BadField(
                     "value",
                     "This build reads exports of version " + ExportFormat.VERSION
                             + ". Use the build that wrote it, or a later one.");
         }
-        ExportLine source = next("source");
+        return next("source");
+    }
+
+    private Item.Cut readCut(ExportLine source) throws IOException {
         Instant taken = Instant.ofEpochMilli(source.time("meta.taken"));
         Layout layout =
                 new Layout(source.text("name"), (int) source.number("meta.shards", 0, ShardedGroup.SHARDS_MAX), (int)
@@ -134,12 +142,7 @@ final class ExportReader {
                     continue;
                 }
                 Item item = itemOf(line);
-                sink.accept(
-                        item instanceof Item.Cell
-                                ? 0
-                                : (int) line.number("shard", 0, cut.shards().size() - 1L),
-                        item,
-                        lines.number());
+                sink.accept(exportedShards.of(line, item), item, lines.number());
             }
             if (lines.next() != null) {
                 throw new BadField("", "It follows the record \"end\". Move it before that.");
@@ -308,7 +311,9 @@ final class ExportReader {
             return decoder.apply(storedOf(line));
         }
         Map<String, Integer> tags = new HashMap<>();
-        line.at("meta.tags").forEachEntry((pointer, tag) -> tags.put(pointer, tag.asInt()));
+        line.at("meta.tags")
+                .properties()
+                .forEach(tag -> tags.put(tag.getKey(), tag.getValue().asInt()));
         try {
             return application.json.read(
                     new ValueJson.Text(line.text("type"), line.value().getBytes(UTF_8), tags));

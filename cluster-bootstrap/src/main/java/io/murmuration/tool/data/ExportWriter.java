@@ -14,13 +14,23 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes items as JSON Lines. It reads every value back, and adds the stored bytes of one that would change. Not
  * thread-safe.
  */
-record ExportWriter(Application application, OutputStream out) implements Item.Sink {
+final class ExportWriter implements Item.Sink {
+    private final Application application;
+    private final OutputStream out;
+    private @Nullable ExportedShards shards;
+
+    ExportWriter(Application application, OutputStream out) {
+        this.application = application;
+        this.out = out;
+    }
+
     /**
      * The first line has every field, in a form from which a reader that samples lines infers text and JSON columns.
      */
@@ -43,6 +53,8 @@ record ExportWriter(Application application, OutputStream out) implements Item.S
         if (cut.schema() != null) {
             source.put("schema", cut.schema().text());
         }
+        shards = new ExportedShards(application, layout);
+        shards.markSource(source);
         write(line("source")
                 .put("name", layout.name())
                 .put("value", layout.describe())
@@ -72,6 +84,7 @@ record ExportWriter(Application application, OutputStream out) implements Item.S
         ObjectNode line = line(ExportFormat.recordOf(item)).put("shard", shard);
         ObjectNode meta = Output.object();
         ValueJson.Text value = describe(item, line, meta);
+        Objects.requireNonNull(shards).mark(shard, line, meta);
         if (value == null) {
             write(meta.isEmpty() ? line : line.set("meta", meta));
             return;

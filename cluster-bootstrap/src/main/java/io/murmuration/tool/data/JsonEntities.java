@@ -24,7 +24,7 @@ final class JsonEntities {
         try {
             for (Map<String, String> fields = lines.next(); fields != null; fields = lines.next()) {
                 Line line = new Line(List.copyOf(fields.keySet()), List.copyOf(fields.values()));
-                sink.accept(0, columns.entityOf(line.names(), line), origin + lines.number());
+                sink.accept(Item.NO_SHARD, columns.entityOf(line.names(), line), origin + lines.number());
             }
         } catch (BadField | CommandException | Codec.CodecException failure) {
             throw BadField.at(in.file, lines.number(), failure);

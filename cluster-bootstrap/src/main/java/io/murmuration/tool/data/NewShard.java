@@ -65,6 +65,7 @@ final class NewShard {
     private final LongFunction<String> origins;
     private long entities;
     private long rowBytes;
+    private Item.@Nullable Owner lastRequired;
 
     NewShard(
             int number, UUID id, Item.Shard start, Sorter rows, Application application, LongFunction<String> origins) {
@@ -106,8 +107,11 @@ final class NewShard {
     }
 
     /** Makes the backup fail unless it gets this entity. */
-    void require(byte[] entity) {
-        rows.add(number, entity, Row.DELETED, origin);
+    void require(Item.Owner entity) {
+        if (!entity.equals(lastRequired)) {
+            lastRequired = entity;
+            rows.add(number, Item.Owner.cellOf(entity), Row.DELETED, origin);
+        }
     }
 
     /** The elapsed time at which something of this age has happened. */

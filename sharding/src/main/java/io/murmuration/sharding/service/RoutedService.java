@@ -378,6 +378,11 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
     }
 
     @Override
+    public boolean routesByEntityKey() {
+        return definition.routesByEntityKey();
+    }
+
+    @Override
     public Collection<String> hosts() {
         return node.hosts();
     }
