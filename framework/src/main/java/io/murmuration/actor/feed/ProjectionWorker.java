@@ -78,6 +78,9 @@ final class ProjectionWorker<E> {
         this.count = known.count();
         this.loaded = known.loaded();
         this.failure = known.failure();
+        if (count > 0 || loaded != 0) {
+            target.expectEarlierWrites();
+        }
     }
 
     /** Returns the record with what this worker knows. */
@@ -300,15 +303,8 @@ final class ProjectionWorker<E> {
             String stored = blocking.call();
             return () -> then.accept(stored);
         } catch (Throwable thrown) {
-            return () -> failed(problem + ": " + withCause(thrown), thrown);
+            return () -> failed(problem + ": " + Causes.describe(thrown), thrown);
         }
-    }
-
-    private static String withCause(Throwable thrown) {
-        Throwable cause = thrown.getCause();
-        return cause == null || thrown.toString().contains(String.valueOf(cause.getMessage()))
-                ? thrown.toString()
-                : thrown + " (" + cause + ")";
     }
 
     private boolean isStopped() {

@@ -24,5 +24,8 @@ public interface Target<E> {
      */
     void write(String from, String to, boolean resets, List<Feed.Item<E>> items) throws Exception;
 
+    /** Records that the shard has written before, even if the target has no position. It does not block. */
+    default void expectEarlierWrites() {}
+
     default void close() {}
 }
