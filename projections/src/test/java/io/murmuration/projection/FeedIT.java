@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.murmuration.Feed;
 import io.murmuration.FeedException;
 import io.murmuration.Group;
@@ -26,7 +29,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -38,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** The streams of a feed on real nodes, for entities and for a mutable plain state. */
 @Tag("slow")
@@ -213,6 +219,36 @@ final class FeedIT {
 
         assertThat(join(replica.explain()).summary()).contains("The heap limits the feed");
         assertGap(replica, Feed.START, FeedException.Reason.TRIMMED);
+    }
+
+    @Test
+    void aNodeWarnsOfTheHeapsLimitBeforeAnyEvent() {
+        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        root.addAppender(log);
+        try {
+            nodes = new Nodes(folder, 1);
+            nodes.start(1, "heap");
+            List<Replica<?>> replicas = Stream.of("a", "b", "c")
+                    .<Replica<?>>map(name -> nodes.node(1).start(Group.of(name, Orders.entities(Orders.WEEK, 1 << 30))))
+                    .toList();
+            replicas.forEach(each -> join(each.ready()));
+
+            await().atMost(LONG).untilAsserted(() -> {
+                String limit =
+                        join(replicas.get(0).explain()).summary().replaceAll(".*(limits the feed to \\S+).*", "$1");
+                assertThat(log.list)
+                        .map(ILoggingEvent::getFormattedMessage)
+                        .filteredOn(line -> line.contains(limit))
+                        .singleElement()
+                        .asString()
+                        .contains("will drop", "murmuration-rocksdb", "entities.storage = disk");
+            });
+        } finally {
+            root.detachAppender(log);
+        }
     }
 
     record Renamed(int number, String text) {}

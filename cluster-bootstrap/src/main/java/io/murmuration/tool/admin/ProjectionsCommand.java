@@ -130,7 +130,10 @@ public final class ProjectionsCommand extends RemoteCommand {
                 answers.stream().mapToLong(FeedFigures::events).sum(),
                 answers.stream().mapToLong(FeedFigures::bytes).sum(),
                 answers.stream().mapToLong(FeedFigures::bytesMax).sum(),
-                answers.stream().anyMatch(FeedFigures::capped) ? " The heap limits it to less than was declared." : "");
+                answers.stream().anyMatch(FeedFigures::capped)
+                        ? " The heap limits it to less than was declared. To keep all, add murmuration-rocksdb"
+                                + " and set murmuration.entities.storage = disk on every member."
+                        : "");
         if (!rows.isEmpty()) {
             output.table("PROJECTION SHARD NODE STATE LAG AGE RETENTION", rows.stream());
         }

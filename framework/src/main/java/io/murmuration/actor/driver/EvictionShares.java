@@ -22,6 +22,7 @@ public final class EvictionShares {
 
     private final NodeMemory node;
     private final ScanBudget scans;
+    private final FeedLimitWarning.Logged feedLimits = new FeedLimitWarning.Logged();
     private final LongSupplier clock;
     private final List<Part> parts = new CopyOnWriteArrayList<>();
     private volatile long sweptAt;
@@ -149,5 +150,9 @@ public final class EvictionShares {
 
     ScanBudget scans() {
         return scans;
+    }
+
+    FeedLimitWarning.Logged feedLimits() {
+        return feedLimits;
     }
 }

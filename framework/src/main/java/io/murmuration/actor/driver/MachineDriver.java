@@ -57,6 +57,7 @@ public final class MachineDriver implements Port {
     private final ValueCheckDriver values;
     private final ReplicaPurges purges;
     private final @Nullable FeedDriver feed;
+    private final FeedLimitWarning feedLimit;
     private final WakeTimer timer;
     private final Runnable wake;
     private final @Nullable ResultTracker results;
@@ -119,6 +120,7 @@ public final class MachineDriver implements Port {
         this.purges = new ReplicaPurges(replica, core, host, copying, scan::leaveOldFiles);
         FeedRows events = core.appliedState().feed();
         this.feed = events == null ? null : new FeedDriver(core, events, host, budget.scans(), copying);
+        this.feedLimit = new FeedLimitWarning(core, host, budget.feedLimits());
         this.background = background;
         this.prompt = copying;
         this.replica = replica;
@@ -158,6 +160,7 @@ public final class MachineDriver implements Port {
         try {
             handle(message);
             perform(memory.adjust(leading.latest()));
+            timer.ensure(feedLimit.step());
             if (tables.waits(TableMemory.Use.CHANGES) || tables.waits(TableMemory.Use.DRY_RUNS)) {
                 timer.ensure(tables.expireOthers(host.nanos()));
             }

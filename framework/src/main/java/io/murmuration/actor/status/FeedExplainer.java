@@ -46,12 +46,14 @@ final class FeedExplainer {
                         String.format(
                                 Locale.ROOT,
                                 "The projection %s is %,d events behind, which is %.0f %% of the feed's"
-                                        + " retention. Check that it runs and keeps up, or raise the limits in"
-                                        + " publishing(). If it was retired, run \"murmuration projections"
-                                        + " forget\".",
+                                        + " retention. Check that it runs and keeps up. %s If the projection was"
+                                        + " retired, run \"murmuration projections forget\".",
                                 projection.name(),
                                 lag.events(),
-                                100 * lag.retentionUsed())));
+                                100 * lag.retentionUsed(),
+                                feed.isCapped()
+                                        ? feed.capSentence()
+                                        : "To keep more, raise the limits in publishing().")));
             }
         }
         return findings;

@@ -134,7 +134,8 @@ public final class FeedRows {
         snapshotBytesMax = Math.min(HEAP_BYTES_MAX, bytes / 4);
     }
 
-    private long bytesMax() {
+    /** The declared size, or less in the heap. */
+    public long bytesMax() {
         return table.current().backing() == null
                 ? Math.min(declaredBytes, Math.max(1, Math.min(snapshotBytesMax, heapBytesMax)))
                 : declaredBytes;

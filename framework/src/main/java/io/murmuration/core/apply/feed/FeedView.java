@@ -46,10 +46,14 @@ public record FeedView(
     }
 
     public String capSentence() {
+        return capSentence(bytesMax, declaredBytes);
+    }
+
+    public static String capSentence(long bytesMax, long declaredBytes) {
         return String.format(
                 Locale.ROOT,
-                "The heap limits the feed to %,d of the declared %,d bytes; set"
-                        + " murmuration.entities.storage = disk to keep all.",
+                "The heap limits the feed to %,d of the declared %,d bytes. To keep all, add murmuration-rocksdb"
+                        + " and set murmuration.entities.storage = disk on every member.",
                 bytesMax,
                 declaredBytes);
     }
