@@ -18,10 +18,12 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,28 +37,50 @@ final class KafkaOffsets {
     /** Longer than another shard's abandoned transaction can hide the end of the topic. */
     private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
+    /** A header, because 0.4.0 reads the whole value as the position. */
+    private static final String TOPIC_HEADER = "murmuration-topic";
+
+    /** A position, and the {@link KafkaTopic#identity} that it belongs to. 0.4.0 stores no identity. */
+    record Stored(String position, @Nullable String topic) {}
+
     private KafkaOffsets() {}
 
-    static ProducerRecord<byte[], byte[]> record(String id, String position) {
-        return new ProducerRecord<>(TOPIC, PARTITION.partition(), id.getBytes(UTF_8), position.getBytes(UTF_8));
+    static ProducerRecord<byte[], byte[]> record(String id, String position, String topic) {
+        var record = new ProducerRecord<>(TOPIC, PARTITION.partition(), id.getBytes(UTF_8), position.getBytes(UTF_8));
+        record.headers().add(TOPIC_HEADER, topic.getBytes(UTF_8));
+        return record;
     }
 
-    /** Returns the last committed position, or an empty text. No transaction with this id may be open. */
-    static String read(Map<String, Object> producerSettings, String id) throws Exception {
+    private static Stored storedIn(ConsumerRecord<String, String> record) {
+        Header topic = record.headers().lastHeader(TOPIC_HEADER);
+        return new Stored(
+                Objects.requireNonNullElse(record.value(), ""),
+                topic == null ? null : new String(topic.value(), UTF_8));
+    }
+
+    /** Returns those of a producer's settings that other clients need to connect. */
+    static Map<String, Object> clientSettings(Map<String, Object> producerSettings) {
         // Unknown settings pass, because plugins for authentication read them.
         Map<String, Object> settings = new HashMap<>(producerSettings);
         settings.keySet()
                 .removeIf(key -> ProducerConfig.configNames().contains(key)
                         && !AdminClientConfig.configNames().contains(key));
-        long end;
-        try (Admin admin = Admin.create(settings)) {
+        return settings;
+    }
+
+    /** Returns the last committed position, which may be empty. No transaction with this id may be open. */
+    static Stored read(Admin admin, Map<String, Object> producerSettings, String id) throws Exception {
+        try {
             requireTopic(admin);
-            // A consumer's end would be the start of any other shard's open transaction.
-            end = admin.listOffsets(Map.of(PARTITION, OffsetSpec.latest()))
-                    .partitionResult(PARTITION)
-                    .get()
-                    .offset();
+        } catch (ExecutionException failure) {
+            throw new KafkaException("The topic " + TOPIC + " cannot be described or created.", failure);
         }
+        // A consumer's end would be the start of any other shard's open transaction.
+        long end = admin.listOffsets(Map.of(PARTITION, OffsetSpec.latest()))
+                .partitionResult(PARTITION)
+                .get()
+                .offset();
+        Map<String, Object> settings = clientSettings(producerSettings);
         settings.putAll(Map.of(
                 ConsumerConfig.ISOLATION_LEVEL_CONFIG,
                 "read_committed",
@@ -72,23 +96,23 @@ final class KafkaOffsets {
                 new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(PARTITION));
             for (long window = FIRST_WINDOW; ; window *= 16) {
-                String found = lastIn(consumer, Math.max(0, end - window), end, id);
+                Stored found = lastIn(consumer, Math.max(0, end - window), end, id);
                 if (found != null || window >= end) {
-                    return Objects.requireNonNullElse(found, "");
+                    return Objects.requireNonNullElse(found, new Stored("", null));
                 }
             }
         }
     }
 
-    private static @Nullable String lastIn(KafkaConsumer<String, String> consumer, long from, long end, String id)
+    private static @Nullable Stored lastIn(KafkaConsumer<String, String> consumer, long from, long end, String id)
             throws TimeoutException {
-        String last = null;
+        Stored last = null;
         consumer.seek(PARTITION, from);
         long progressAt = System.nanoTime();
         while (consumer.position(PARTITION) < end) {
             for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(50))) {
                 progressAt = System.nanoTime();
-                last = id.equals(record.key()) ? Objects.requireNonNullElse(record.value(), "") : last;
+                last = id.equals(record.key()) ? storedIn(record) : last;
             }
             if (System.nanoTime() - progressAt > TIMEOUT.toNanos()) {
                 throw new TimeoutException("The topic " + TOPIC

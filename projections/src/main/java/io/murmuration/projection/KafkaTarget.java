@@ -14,17 +14,21 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one shard in Kafka transactions, each with its position. All nodes use the same transactional id, so opening
- * the target fences any earlier writer before the position is read.
+ * the target fences any earlier writer before the position is read. A position counts only for the topic that it was
+ * written with.
  */
 final class KafkaTarget<E> implements Target<E> {
     /** Readers wait for the open transaction of a node that has died, until it is fenced or times out. */
@@ -37,17 +41,25 @@ final class KafkaTarget<E> implements Target<E> {
             2 << 20);
 
     private final Map<String, Object> settings;
-    private final String topic;
+    private final KafkaTopic topic;
     private final String id;
     private final String shardKey;
     private final int shard;
     private final FeedJson json;
     private @Nullable KafkaProducer<byte[], byte[]> producer;
+    private @Nullable Admin admin;
+    private String identity = "";
+
+    /** Null until the target is open, and after a failure. */
+    private @Nullable String position;
+
+    /** Whether readers may have records of this shard, even if it has no position. */
+    private boolean hasWritten;
 
     KafkaTarget(Map<String, Object> settings, String topic, String service, String name, int shard, FeedJson json) {
         this.settings = settings;
-        this.topic = topic;
         this.id = "murmuration." + service + "." + name + "." + shard;
+        this.topic = new KafkaTopic(topic, complete(settings, id));
         this.shardKey = service + "/" + shard;
         this.shard = shard;
         this.json = json;
@@ -86,26 +98,75 @@ final class KafkaTarget<E> implements Target<E> {
         return all;
     }
 
+    /** While nothing has failed, this only checks the topic, and fences no other node. */
     @Override
-    public boolean opensFreely() {
-        return false;
+    public String open() throws Exception {
+        String known = position;
+        position = null;
+        if (known == null) {
+            known = connect();
+        } else {
+            requireSameTopic();
+        }
+        position = known;
+        return known;
+    }
+
+    private String connect() throws Exception {
+        close();
+        admin = Admin.create(KafkaOffsets.clientSettings(settings));
+        producer = new KafkaProducer<>(complete(settings, id));
+        identity = topic.require(admin, producer);
+        try {
+            producer.initTransactions();
+        } catch (TimeoutException timeout) {
+            throw new KafkaException(
+                    "The brokers answer, but begin no transaction. Check that as many run as their"
+                            + " transaction.state.log.replication.factor requires.",
+                    timeout);
+        }
+        KafkaOffsets.Stored stored = KafkaOffsets.read(admin, settings, id);
+        hasWritten |= !stored.position().isEmpty();
+        if (stored.topic() == null && !stored.position().isEmpty()) {
+            // Without this, an idle shard would also adopt the next topic.
+            transact(offsetRecords(stored.position()));
+            return stored.position();
+        }
+        if (stored.topic() != null && !identity.equals(stored.topic())) {
+            stored = KafkaOffsets.read(admin, settings, topicKey());
+        }
+        return identity.equals(stored.topic()) ? stored.position() : "";
+    }
+
+    /** 0.4.0 knows only the first. The second survives while another release of the application uses another topic. */
+    private List<ProducerRecord<byte[], byte[]>> offsetRecords(String to) {
+        return List.of(KafkaOffsets.record(id, to, identity), KafkaOffsets.record(topicKey(), to, identity));
+    }
+
+    private String topicKey() {
+        return id + "/" + topic.name;
+    }
+
+    private void requireSameTopic() throws ExecutionException, InterruptedException {
+        if (!identity.equals(topic.identity(Objects.requireNonNull(admin)))) {
+            throw new KafkaException("The topic " + topic.name + " was deleted, with the records written so far.");
+        }
     }
 
     @Override
-    public String open() throws Exception {
-        close();
-        producer = new KafkaProducer<>(complete(settings, id));
-        producer.initTransactions();
-        return KafkaOffsets.read(settings, id);
+    public void expectEarlierWrites() {
+        hasWritten = true;
     }
 
     /** After a failure, the next {@link #open} on any node aborts or completes the transaction. */
     @Override
     public void write(String from, String to, boolean resets, List<Feed.Item<E>> items) throws Exception {
-        KafkaProducer<byte[], byte[]> open = Objects.requireNonNull(producer);
+        position = null;
+        requireSameTopic();
         List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
-        if (resets && !from.isEmpty()) {
-            open.partitionsFor(topic)
+        if (resets && hasWritten) {
+            Objects.requireNonNull(producer)
+                    .partitionsFor(topic.name)
                     .forEach(
                             each -> records.add(record(each.partition(), "reset", "", "{}".getBytes(UTF_8), Map.of())));
         }
@@ -140,7 +201,15 @@ final class KafkaTarget<E> implements Target<E> {
                                 state.row())));
             }
         }
-        records.add(KafkaOffsets.record(id, to));
+        records.addAll(offsetRecords(to));
+        transact(records);
+        hasWritten = true;
+        position = to;
+    }
+
+    private void transact(List<ProducerRecord<byte[], byte[]>> records)
+            throws ExecutionException, InterruptedException {
+        KafkaProducer<byte[], byte[]> open = Objects.requireNonNull(producer);
         open.beginTransaction();
         try {
             commit(open, records);
@@ -150,6 +219,11 @@ final class KafkaTarget<E> implements Target<E> {
                 open.abortTransaction();
             } catch (KafkaException | IllegalStateException impossible) {
                 failure.addSuppressed(impossible);
+            }
+            if (failure instanceof RecordTooLargeException || failure.getCause() instanceof RecordTooLargeException) {
+                throw new KafkaException(
+                        "Raise max.message.bytes of the topic " + topic.name + ", or the producer's max.request.size.",
+                        Objects.requireNonNullElse(failure.getCause(), failure));
             }
             throw failure;
         }
@@ -171,7 +245,7 @@ final class KafkaTarget<E> implements Target<E> {
     private ProducerRecord<byte[], byte[]> record(
             @Nullable Integer partition, String sort, String key, byte[] value, Map<String, String> details) {
         ProducerRecord<byte[], byte[]> record =
-                new ProducerRecord<>(topic, partition, (key.isEmpty() ? shardKey : key).getBytes(UTF_8), value);
+                new ProducerRecord<>(topic.name, partition, (key.isEmpty() ? shardKey : key).getBytes(UTF_8), value);
         Map<String, String> headers = new TreeMap<>(details);
         headers.put("record", sort);
         headers.put("shard", Integer.toString(shard));
@@ -181,6 +255,11 @@ final class KafkaTarget<E> implements Target<E> {
 
     @Override
     public void close() {
+        position = null;
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+            admin = null;
+        }
         if (producer != null) {
             producer.close(Duration.ZERO);
             producer = null;

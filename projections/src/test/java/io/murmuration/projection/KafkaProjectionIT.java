@@ -18,9 +18,11 @@ import io.murmuration.sharding.ShardedService;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -102,13 +104,14 @@ final class KafkaProjectionIT extends ProjectionContract {
         var other = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
         other.initTransactions();
         other.beginTransaction();
-        other.send(KafkaOffsets.record("other", "1")).get();
+        other.send(KafkaOffsets.record("other", "1", "")).get();
         target.write("", "1", true, order(1));
         IntStream.range(0, 2_000).forEach(any -> {
-            var unused = other.send(KafkaOffsets.record("other", "2"));
+            var unused = other.send(KafkaOffsets.record("other", "2", ""));
         });
         other.flush();
         other.close(Duration.ZERO);
+        target.close();
 
         assertThat(target.open()).isEqualTo("1");
         target.close();
@@ -125,6 +128,30 @@ final class KafkaProjectionIT extends ProjectionContract {
             awaitStatus(
                     projection,
                     all -> all.anyMatch(shard -> shard.failure().matches(".*key \"large\".*max.request.size.*")));
+        }
+    }
+
+    @Test
+    void aTopicIsFilledOnceAfterItChangesOrItsOffsetsAreLost() throws Exception {
+        ShardedService orders = startService(1, 1 << 30).get(0);
+        assertCopied(orders, "first");
+        assertCopied(orders, "second");
+        assertCopied(orders, "first");
+
+        try (Admin admin = Admin.create(settings())) {
+            admin.deleteTopics(List.of(KafkaOffsets.TOPIC)).all().get();
+            await().atMost(LONG).until(() -> !admin.listTopics().names().get().contains(KafkaOffsets.TOPIC));
+        }
+
+        assertCopied(orders, "first");
+    }
+
+    private void assertCopied(ShardedService orders, String topic) throws Exception {
+        Orders.place(orders, 50, model);
+        try (Projection projection = KafkaProjection.of("moved", Feed.of(orders, OrderEvent.class), topic, settings())
+                .withState()
+                .start()) {
+            assertCurrent(topic, projection);
         }
     }
 }

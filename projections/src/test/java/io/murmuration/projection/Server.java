@@ -81,11 +81,10 @@ final class Server implements AutoCloseable {
         return new Server(port, folder, user, "QUIT");
     }
 
-    static Server kafka() throws IOException {
+    static Server kafka(String... more) throws IOException {
         Path folder = Files.createTempDirectory("kafka");
         List<Integer> ports = FreePorts.take(2);
-        String settings = Files.writeString(
-                        folder.resolve("server.properties"), """
+        String settings = Files.writeString(folder.resolve("server.properties"), """
     process.roles=broker,controller
     node.id=1
     listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
@@ -97,7 +96,9 @@ final class Server implements AutoCloseable {
     transaction.state.log.replication.factor=1
     transaction.state.log.min.isr=1
     log.cleaner.dedupe.buffer.size=2097152
-    """.formatted(ports.get(0), ports.get(1), folder))
+    %4$s
+    """.formatted(
+                                ports.get(0), ports.get(1), folder, String.join("\n", more)))
                 .toString();
         Nodes.run(0, Nodes.java("kafka.tools.StorageTool", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qk", "-c", settings));
         return new Server(ports.get(0), folder, Nodes.java("kafka.Kafka", settings), "KILL");

@@ -1,0 +1,175 @@
+package io.murmuration.projection;
+
+import static io.murmuration.projection.Nodes.LONG;
+import static io.murmuration.projection.ProjectionContract.order;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.actor.feed.Target;
+import io.murmuration.http.json.FeedJson;
+import io.murmuration.projection.Orders.OrderEvent;
+import io.murmuration.testkit.jvm.FreePorts;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Topics that change, and errors, with a broker that needs a password and creates no topics by itself. */
+@Tag("slow")
+final class KafkaTargetIT {
+    private static final String LOGIN =
+            "org.apache.kafka.common.security.plain.PlainLoginModule required username=test password=";
+    private static Server server;
+    private static Admin admin;
+
+    private final Map<String, Object> settings = new HashMap<>(connection());
+    private final List<Target<?>> targets = new ArrayList<>();
+
+    private static Map<String, Object> connection() {
+        return Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + server.port,
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                LOGIN + "right;");
+    }
+
+    @BeforeAll
+    static void start() throws IOException {
+        server = Server.kafka(
+                "auto.create.topics.enable=false",
+                "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "inter.broker.listener.name=PLAINTEXT",
+                "sasl.enabled.mechanisms=PLAIN",
+                "sasl.mechanism.inter.broker.protocol=PLAIN",
+                "listener.name.plaintext.plain.sasl.jaas.config=" + LOGIN + "right user_test=right;");
+        admin = Admin.create(connection());
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        admin.close();
+        server.close();
+    }
+
+    @AfterEach
+    void closeTargets() {
+        targets.forEach(Target::close);
+    }
+
+    private Target<OrderEvent> target(String name, String topic) {
+        Target<OrderEvent> target =
+                new KafkaTarget<>(settings, topic, "orders", name, 0, new FeedJson(OrderEvent.class));
+        targets.add(target);
+        return target;
+    }
+
+    private static String open(Target<?> target) {
+        return await().atMost(LONG).ignoreExceptions().until(target::open, Objects::nonNull);
+    }
+
+    private static String create(String topic, Map<String, String> configs) throws Exception {
+        var id = admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
+                .topicId(topic)
+                .get();
+        await().atMost(LONG)
+                .until(() -> admin.listTopics().listings().get().stream()
+                        .anyMatch(each -> each.topicId().equals(id)));
+        return topic;
+    }
+
+    @Test
+    void aTopicThatIsCreatedAgainHasNoPosition() throws Exception {
+        create("again", Map.of());
+        Target<OrderEvent> busy = target("busy", "again");
+        Target<OrderEvent> idle = target("idle", "again");
+        busy.write(open(busy), "1", true, order(1));
+        idle.write(open(idle), "1", true, order(1));
+
+        admin.deleteTopics(List.of("again")).all().get();
+        create("again", Map.of());
+
+        assertThatThrownBy(() -> busy.write("1", "2", false, order(2))).hasMessageContaining("again was deleted");
+        assertThatThrownBy(idle::open).hasMessageContaining("again was deleted");
+        assertThat(open(busy)).isEmpty();
+        assertThat(open(idle)).isEmpty();
+    }
+
+    @Test
+    void anIdleCheckFencesNoSuccessor() throws Exception {
+        Target<OrderEvent> old = target("checked", create("checked", Map.of()));
+        Target<OrderEvent> next = target("checked", "checked");
+        open(old);
+        open(next);
+
+        old.open();
+        next.write("", "1", true, order(1));
+
+        assertThat(open(target("checked", "checked"))).isEqualTo("1");
+    }
+
+    @Test
+    void aPositionWithoutATopicBelongsToTheFirstThatIsOpened() throws Exception {
+        assertThat(open(target("released", create("first", Map.of())))).isEmpty();
+        try (var released = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            released.send(new ProducerRecord<>("murmuration-offsets", "murmuration.orders.released.0", "7"))
+                    .get();
+        }
+
+        assertThat(open(target("released", "first"))).isEqualTo("7");
+        Target<OrderEvent> second = target("released", create("second", Map.of()));
+        assertThat(open(second)).isEmpty();
+        second.write("", "8", true, order(1));
+        assertThat(open(target("released", "first"))).isEqualTo("7");
+    }
+
+    @Test
+    void aRecordThatTheTopicRefusesNamesTheLimit() throws Exception {
+        Target<OrderEvent> target = target("small", create("small", Map.of("max.message.bytes", "150")));
+
+        assertThatThrownBy(() -> target.write(open(target), "1", true, order(1)))
+                .hasMessageContaining("max.message.bytes of the topic small")
+                .hasRootCauseInstanceOf(RecordTooLargeException.class);
+    }
+
+    @Test
+    void aMissingTopicIsNamed() {
+        settings.put("max.block.ms", "2000");
+
+        await().atMost(LONG)
+                .untilAsserted(() -> assertThatThrownBy(target("missing", "missing")::open)
+                        .hasMessageContaining("missing does not exist"));
+    }
+
+    @Test
+    void aWrongPasswordIsNamed() {
+        settings.put("sasl.jaas.config", LOGIN + "wrong;");
+
+        assertThatThrownBy(target("login", "login")::open).rootCause().hasMessageContaining("password");
+    }
+
+    @Test
+    void unreachableBrokersAreNamed() {
+        String closed = "127.0.0.1:" + FreePorts.take(1).get(0);
+        settings.putAll(Map.of("bootstrap.servers", closed, "max.block.ms", 500));
+
+        assertThatThrownBy(target("down", "down")::open).hasMessageContaining("No broker answers at " + closed);
+    }
+}
