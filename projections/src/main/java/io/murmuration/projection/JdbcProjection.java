@@ -35,7 +35,7 @@ public final class JdbcProjection<E> {
         /**
          * Processes one value.
          *
-         * @param connection an open transaction, which the projection commits
+         * @param connection an open transaction, which the projection commits. It refuses calls and SQL that end it
          * @param value the event, the part of the state, or the shard
          * @throws Exception to roll back. The shard then retries this value until it succeeds
          */
@@ -119,10 +119,8 @@ public final class JdbcProjection<E> {
                             ? ".onEvent(...)."
                             : ".onReset(...), because loading the state may have to begin again."));
         }
-        JdbcTarget.Handlers<E> handlers = new JdbcTarget.Handlers<>(
-                onEvent,
-                onState == null ? (connection, state) -> {} : onState,
-                onReset == null ? (connection, shard) -> {} : onReset);
+        JdbcTarget.Handlers<E> handlers =
+                new JdbcTarget.Handlers<>(onEvent, onState == null ? (connection, state) -> {} : onState, onReset);
         return new Projection(
                 name,
                 feed,

@@ -3,39 +3,47 @@ package io.murmuration.projection;
 import io.murmuration.Feed;
 import io.murmuration.actor.feed.Target;
 import io.murmuration.projection.JdbcProjection.Handler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one shard. Each transaction first compares and sets the shard's row of offsets, which also locks it. */
+/**
+ * Writes one shard. Each transaction first compares and marks the shard's row of offsets, which also locks it, and
+ * replaces the mark with the new offset last. A commit that {@link HandlerConnection} cannot refuse, such as an
+ * implicit one, therefore never stores the offset of events that were not applied.
+ */
 final class JdbcTarget<E> implements Target<E> {
     private static final String CREATE = "CREATE TABLE IF NOT EXISTS murmuration_offsets (service VARCHAR(64) NOT NULL,"
             + " projection VARCHAR(64) NOT NULL, shard INTEGER NOT NULL, progress VARCHAR(255) NOT NULL,"
             + " PRIMARY KEY (service, projection, shard))";
     private static final String OWN_ROW = "service = ? AND projection = ? AND shard = ?";
 
-    /**
-     * Makes PostgreSQL release the locks of a node that is paused or cut off, and end the waits of one that has given
-     * up.
-     */
-    private static final String EXPIRE =
-            "SET LOCAL idle_in_transaction_session_timeout = '20s'; SET LOCAL lock_timeout = '30s'";
+    /** Precedes a position after which an unknown part of a batch has been applied. */
+    private static final String PARTIAL = "partial ";
 
     private static final int NETWORK_MILLIS = 60_000;
     private static final int RESET_MILLIS = 3_600_000;
-    private static final Set<String> RESERVED = Set.of("commit", "rollback", "setAutoCommit");
 
-    record Handlers<E>(Handler<Feed.Event<E>> event, Handler<Feed.State<E>> state, Handler<Integer> reset) {}
+    // SQL states, and classes of them.
+    private static final String ROLLED_BACK = "40";
+    private static final String INVALID_ACCESS = "42";
+    private static final String NO_PRIVILEGE = "42501";
+    private static final String LOCK_TIMEOUT = "55P03";
+    private static final String STATEMENT_TIMEOUT = "57014";
+
+    record Handlers<E>(
+            Handler<Feed.Event<E>> event,
+            Handler<Feed.State<E>> state,
+            @Nullable Handler<Integer> reset) {}
 
     private interface Work {
         void on(Connection connection) throws Exception;
@@ -46,6 +54,10 @@ final class JdbcTarget<E> implements Target<E> {
     private final String name;
     private final int shard;
     private final Handlers<E> handlers;
+    private final PostgresLocks locks;
+
+    /** Why the handlers have last failed, which explains a mark that they have left. */
+    private @Nullable Exception handlerFailure;
 
     /** After a deadlock, the shards evidently share rows, and their batches would deadlock again and again. */
     private boolean takesTurns;
@@ -56,6 +68,7 @@ final class JdbcTarget<E> implements Target<E> {
         this.name = name;
         this.shard = shard;
         this.handlers = handlers;
+        this.locks = new PostgresLocks(service, name);
     }
 
     @Override
@@ -64,10 +77,15 @@ final class JdbcTarget<E> implements Target<E> {
             return readOrInsert();
         } catch (SQLException failure) {
             // Only now, so that a table which exists needs no privilege to create it.
-            if (!hasState(failure, "42")) {
+            if (!hasState(failure, INVALID_ACCESS) || hasState(failure, NO_PRIVILEGE)) {
                 throw failure;
             }
-            transact(NETWORK_MILLIS, connection -> execute(connection, CREATE));
+            try {
+                transact(NETWORK_MILLIS, connection -> execute(connection, CREATE));
+            } catch (SQLException refused) {
+                throw new SQLException(
+                        "The table murmuration_offsets cannot be created: " + refused.getMessage(), failure);
+            }
             return readOrInsert();
         }
     }
@@ -82,7 +100,7 @@ final class JdbcTarget<E> implements Target<E> {
                         "INSERT INTO murmuration_offsets (progress, service, projection, shard) VALUES (?, ?, ?, ?)",
                         "");
             } else {
-                position[0] = stored;
+                position[0] = stored.startsWith(PARTIAL) ? stored.substring(PARTIAL.length()) : stored;
             }
         });
         return position[0];
@@ -90,38 +108,111 @@ final class JdbcTarget<E> implements Target<E> {
 
     @Override
     public void write(String from, String to, boolean resets, List<Feed.Item<E>> items) throws Exception {
+        Handler<Integer> reset = resets ? handlers.reset() : null;
+        String mark = PARTIAL + from;
         transact(resets ? RESET_MILLIS : NETWORK_MILLIS, connection -> {
-            if (update(
-                            connection,
-                            "UPDATE murmuration_offsets SET progress = ? WHERE progress = ? AND " + OWN_ROW,
-                            to,
-                            from)
-                    != 1) {
-                throw new SQLException("Another node has moved the offset.");
+            // A reset also discards the part of a batch.
+            if (!move(connection, from, mark) && !(reset != null && move(connection, mark, mark))) {
+                throw unexpected(stored(connection), from);
             }
-            Connection lent = lent(connection);
-            if (resets) {
-                handlers.reset().handle(lent, shard);
-            }
-            for (Feed.Item<E> item : items) {
-                if (item instanceof Feed.Event<E> event) {
-                    handlers.event().handle(lent, event);
-                } else if (item instanceof Feed.State<E> state) {
-                    handlers.state().handle(lent, state);
+            HandlerConnection lent = new HandlerConnection(connection, isPostgres(connection));
+            try {
+                handlerFailure = null;
+                handle(lent.proxy, reset, items);
+                lent.requireNoRefusedSql();
+                // This throws after an error that a handler has caught, whereas PostgreSQL's commit would succeed.
+                if (!move(connection, mark, to)) {
+                    throw rolledBack(connection, from, lent.lastFailure());
                 }
-            }
-            // After an error that a handler has caught, PostgreSQL would roll back, and report the commit as a success.
-            if (!to.equals(stored(connection))) {
-                throw new SQLException("The handler has rolled back the transaction. Throw an exception instead.");
+            } catch (Exception failure) {
+                handlerFailure = failure;
+                throw failure;
             }
         });
     }
 
-    @SuppressWarnings("try") // the resource only restores the connection
+    private void handle(Connection connection, @Nullable Handler<Integer> reset, List<Feed.Item<E>> items)
+            throws Exception {
+        if (reset != null) {
+            reset.handle(connection, shard);
+        }
+        for (Feed.Item<E> item : items) {
+            if (item instanceof Feed.Event<E> event) {
+                handlers.event().handle(connection, event);
+            } else if (item instanceof Feed.State<E> state) {
+                handlers.state().handle(connection, state);
+            }
+        }
+    }
+
+    private SQLException unexpected(@Nullable String stored, String from) {
+        if (stored == null) {
+            return new SQLException("The shard's row in murmuration_offsets is gone.");
+        }
+        if (!stored.equals(PARTIAL + from)) {
+            return new SQLException("Another node has moved the offset, or the database has lost transactions.");
+        }
+        return new SQLException(
+                "A handler has ended its transaction, by DDL or on an unwrapped connection, so a batch may be partly"
+                        + " stored. Correct it, and rebuild. Or repeat the batch: delete \"" + PARTIAL
+                        + "\" from the shard's progress in murmuration_offsets.",
+                handlerFailure);
+    }
+
+    /** A handler that rolls back by itself may have committed afterwards, and would do so again with each retry. */
+    private SQLException rolledBack(Connection connection, String from, @Nullable SQLException caught)
+            throws SQLException {
+        if (caught == null || !hasState(caught, ROLLED_BACK)) {
+            connection.setAutoCommit(false);
+            connection.rollback();
+            move(connection, from, PARTIAL + from);
+            connection.commit();
+        }
+        return new SQLException("The transaction was rolled back in a handler. Throw an exception instead.", caught);
+    }
+
+    private boolean move(Connection connection, String from, String to) throws SQLException {
+        String sql = "UPDATE murmuration_offsets SET progress = ? WHERE progress = ? AND " + OWN_ROW;
+        return update(connection, sql, to, from) == 1;
+    }
+
     private void transact(int timeoutMillis, Work work) throws Exception {
+        boolean[] postgres = {false};
+        try {
+            inTransaction(timeoutMillis, connection -> {
+                postgres[0] = isPostgres(connection);
+                if (postgres[0]) {
+                    locks.acquire(connection, takesTurns);
+                }
+                work.on(connection);
+            });
+        } catch (Exception failure) {
+            takesTurns |= hasState(failure, ROLLED_BACK);
+            throw postgres[0] && isTimeout(failure) ? afterEndingStalledSessions(failure) : failure;
+        }
+    }
+
+    /** The application's own timeouts may end a wait for a lock first. */
+    private static boolean isTimeout(Exception failure) {
+        return hasState(failure, LOCK_TIMEOUT)
+                || hasState(failure, STATEMENT_TIMEOUT)
+                || causes(failure).anyMatch(SocketTimeoutException.class::isInstance);
+    }
+
+    private Exception afterEndingStalledSessions(Exception timeout) {
+        List<String> sentences = new ArrayList<>();
+        try {
+            inTransaction(NETWORK_MILLIS, connection -> sentences.addAll(locks.endStalledSessions(connection)));
+        } catch (Exception failure) {
+            sentences.add("Sessions of stalled nodes cannot be ended: " + failure.getMessage());
+        }
+        return sentences.isEmpty() ? timeout : new SQLException(String.join(" ", sentences), timeout);
+    }
+
+    @SuppressWarnings("try") // the resource only restores the connection
+    private void inTransaction(int timeoutMillis, Work work) throws Exception {
         try (Connection connection = database.getConnection()) {
-            boolean postgres = connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
-            boolean limits = postgres && connection.getNetworkTimeout() == 0;
+            boolean limits = isPostgres(connection) && connection.getNetworkTimeout() == 0;
             boolean autoCommit = connection.getAutoCommit();
             if (limits) {
                 connection.setNetworkTimeout(Runnable::run, timeoutMillis);
@@ -135,46 +226,24 @@ final class JdbcTarget<E> implements Target<E> {
                     connection.setNetworkTimeout(Runnable::run, 0);
                 }
             }) {
-                if (postgres) {
-                    execute(
-                            connection,
-                            EXPIRE + "; SELECT pg_advisory_xact_lock" + (takesTurns ? "(" : "_shared(")
-                                    + service.hashCode() + ", " + name.hashCode() + ")");
-                }
                 work.on(connection);
                 connection.commit();
-            } catch (Exception failure) {
-                takesTurns |= hasState(failure, "40");
-                throw failure;
             }
         }
     }
 
-    private static boolean hasState(Throwable failure, String sqlStateClass) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(8)
-                .anyMatch(cause -> cause instanceof SQLException sql
-                        && String.valueOf(sql.getSQLState()).startsWith(sqlStateClass));
+    private static boolean isPostgres(Connection connection) throws SQLException {
+        return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
     }
 
-    /** A commit in a handler would store the offset of events that have not been applied yet. */
-    private static Connection lent(Connection connection) {
-        return (Connection) Proxy.newProxyInstance(
-                JdbcTarget.class.getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, given) -> {
-                    if (RESERVED.contains(method.getName()) && (given == null || Objects.equals(given[0], true))) {
-                        throw new SQLException("A handler must not call " + method.getName()
-                                + ". The projection commits, together with its offset.");
-                    }
-                    try {
-                        return switch (method.getName()) {
-                            case "close" -> null;
-                            case "equals" -> proxy == given[0];
-                            default -> method.invoke(connection, given);
-                        };
-                    } catch (InvocationTargetException thrown) {
-                        throw thrown.getTargetException();
-                    }
-                });
+    private static boolean hasState(Throwable failure, String prefix) {
+        return causes(failure)
+                .anyMatch(cause -> cause instanceof SQLException sql
+                        && String.valueOf(sql.getSQLState()).startsWith(prefix));
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(8);
     }
 
     private @Nullable String stored(Connection connection) throws SQLException {

@@ -1,0 +1,299 @@
+package io.murmuration.projection;
+
+import static io.murmuration.projection.Nodes.LONG;
+import static io.murmuration.projection.Nodes.join;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.Feed;
+import io.murmuration.actor.feed.Target;
+import io.murmuration.projection.JdbcProjection.Handler;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+
+/** Handlers that misuse their transaction, stalled writers and errors, without a group. */
+@Tag("slow")
+final class JdbcTargetIT {
+    private static final String INSERT = "INSERT INTO copied VALUES (1)";
+    private static final Handler<Integer> COPY =
+            (connection, n) -> run(connection, "INSERT INTO copied VALUES (" + n + ")");
+    private static final Handler<Integer> TRUNCATE = (connection, shard) -> run(connection, "TRUNCATE TABLE copied");
+    private static Server server;
+
+    private String url = "jdbc:postgresql://127.0.0.1:" + server.port + "/postgres?sslmode=disable&user=test";
+
+    @BeforeAll
+    static void start() throws IOException {
+        server = Server.postgres();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    @BeforeEach
+    void createTable() {
+        await().atMost(LONG)
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> sql("DROP TABLE IF EXISTS copied, murmuration_offsets; CREATE TABLE copied (n int)"));
+    }
+
+    private static List<Object> run(Connection connection, String sql) throws SQLException {
+        List<Object> values = new ArrayList<>();
+        try (Statement statement = connection.createStatement()) {
+            var rows = statement.execute(sql) ? statement.getResultSet() : null;
+            while (rows != null && rows.next()) {
+                values.add(rows.getObject(1));
+            }
+        }
+        return values;
+    }
+
+    private List<Object> sql(String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            return run(connection, sql);
+        }
+    }
+
+    private List<Object> copied() throws SQLException {
+        return sql("SELECT n FROM copied ORDER BY n");
+    }
+
+    private Target<Integer> open(Handler<Integer> onItem, Handler<Integer> onReset) throws Exception {
+        return open(url, "copy", onItem, onReset);
+    }
+
+    private static Target<Integer> open(String url, String name, Handler<Integer> onItem, Handler<Integer> onReset)
+            throws Exception {
+        DataSource database = (DataSource) Proxy.newProxyInstance(
+                JdbcTargetIT.class.getClassLoader(),
+                new Class<?>[] {DataSource.class},
+                (proxy, method, given) -> DriverManager.getConnection(url));
+        Target<Integer> target = new JdbcTarget<>(
+                database,
+                "orders",
+                name,
+                0,
+                new JdbcTarget.Handlers<Integer>(
+                        (connection, event) -> onItem.handle(connection, event.value()),
+                        (connection, state) -> onItem.handle(connection, (Integer) state.value()),
+                        onReset));
+        assertThat(target.open()).isEmpty();
+        return target;
+    }
+
+    private static List<Feed.Item<Integer>> events(int count) {
+        return IntStream.rangeClosed(1, count)
+                .<Feed.Item<Integer>>mapToObj(n -> new Feed.Event<>(0, "", "", Instant.EPOCH, n))
+                .toList();
+    }
+
+    static Stream<Handler<Integer>> endings() {
+        return Stream.of(
+                (connection, n) -> connection
+                        .prepareStatement("BEGIN; " + INSERT + "; COMMIT")
+                        .execute(),
+                (connection, n) -> run(connection, INSERT + "; END"),
+                (connection, n) -> run(connection, INSERT + "; COMMIT AND CHAIN"),
+                (connection, n) -> run(connection, "ROLLBACK; " + INSERT),
+                (connection, n) -> assertThatThrownBy(() -> run(connection, INSERT + "; COMMIT"))
+                        .isInstanceOf(SQLException.class),
+                (connection, n) -> connection.createStatement().addBatch("COMMIT"),
+                (connection, n) ->
+                        connection.prepareStatement(INSERT).getConnection().commit(),
+                (connection, n) -> connection.setAutoCommit(true));
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("endings")
+    void noHandlerCanEndItsTransaction(Handler<Integer> ending) throws Exception {
+        Target<Integer> target = open(ending, ending);
+        List<Feed.Item<Integer>> state = List.of(new Feed.State<>(0, "", "", "", "", 1));
+
+        for (List<Feed.Item<Integer>> items : List.of(events(2), state, events(0))) {
+            assertThatThrownBy(() -> target.write("", "2", items.isEmpty(), items))
+                    .hasMessageContaining("must not");
+        }
+
+        open(COPY, null).write("", "2", false, events(2));
+        assertThat(copied()).containsExactly(1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unwrap", "autoCommit", "ddl"})
+    void anUnseenCommitBeforeAFailureStopsTheShardUntilItIsReset(String way) throws Exception {
+        if (way.equals("ddl")) {
+            url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+            createTable();
+        }
+        AtomicBoolean fails = new AtomicBoolean(true);
+        Target<Integer> target = open(
+                (connection, n) -> {
+                    if (n == 2 && fails.getAndSet(false)) {
+                        throw new SQLException("passing");
+                    }
+                    COPY.handle(connection, n);
+                    switch (way) {
+                        case "unwrap" -> connection.unwrap(Connection.class).commit();
+                        case "ddl" -> run(connection, "CREATE TABLE IF NOT EXISTS other (n int)");
+                        default -> {
+                            connection.getMetaData().getConnection().setAutoCommit(true);
+                            connection.setAutoCommit(false);
+                        }
+                    }
+                },
+                TRUNCATE);
+
+        assertThatThrownBy(() -> target.write("", "3", false, events(3))).hasMessage("passing");
+        assertThat(target.open()).isEmpty();
+        assertThatThrownBy(() -> target.write("", "3", false, events(3)))
+                .hasMessageContaining("partly stored")
+                .hasRootCauseMessage("passing");
+        assertThat(copied()).containsExactly(1);
+
+        target.write("", "3", true, events(3));
+        assertThat(target.open()).isEqualTo("3");
+        assertThat(copied()).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aWriteAfterAnUnseenRollbackIsRepeatedOnlyOnRequest() throws Exception {
+        Target<Integer> target =
+                open((connection, n) -> run(connection.unwrap(Connection.class), "ROLLBACK; " + INSERT), null);
+
+        assertThatThrownBy(() -> target.write("", "1", true, events(1))).hasMessageContaining("rolled back");
+        assertThatThrownBy(() -> target.write("", "1", true, events(1))).hasMessageContaining("partly stored");
+        assertThat(copied()).containsExactly(1);
+
+        sql("DELETE FROM copied; UPDATE murmuration_offsets SET progress = replace(progress, 'partial ', '')");
+        open(COPY, null).write("", "2", true, events(2));
+        assertThat(copied()).containsExactly(1, 2);
+    }
+
+    @Test
+    void aHandlerCanSurviveAnErrorWithASavepoint() throws Exception {
+        open(
+                        (connection, n) -> {
+                            var before = connection.setSavepoint();
+                            assertThatThrownBy(() -> run(connection, "SELECT 1 / 0"))
+                                    .hasMessageContaining("zero");
+                            connection.rollback(before);
+                            COPY.handle(connection, n);
+                        },
+                        null)
+                .write("", "2", false, events(2));
+
+        assertThat(copied()).containsExactly(1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anErrorThatTheHandlerHasCaughtIsTheCause(boolean rollsBack) throws Exception {
+        Target<Integer> target = open(
+                (connection, n) -> {
+                    if (catchThrowable(() -> run(connection, "SELECT 1 / 0")) != null && rollsBack) {
+                        connection.rollback();
+                    }
+                },
+                null);
+
+        assertThatThrownBy(() -> target.write("", "2", false, events(2)))
+                .rootCause()
+                .hasMessageContaining("by zero");
+        assertThat(target.open()).isEmpty();
+    }
+
+    @Test
+    void aFailedRollbackHidesNoCause() throws Exception {
+        Target<Integer> target =
+                open((connection, n) -> run(connection, "SELECT pg_terminate_backend(pg_backend_pid())"), null);
+
+        assertThatThrownBy(() -> target.write("", "1", false, events(1))).hasMessageContaining("administrator command");
+    }
+
+    @Test
+    void aMissingTableIsToldFromAMissingPrivilege() throws Exception {
+        sql("CREATE ROLE guest LOGIN; REVOKE CREATE ON SCHEMA public FROM PUBLIC");
+        String guest = url.replace("=test", "=guest");
+
+        assertThatThrownBy(() -> open(guest, "copy", COPY, null))
+                .hasMessageContaining("denied for schema")
+                .rootCause()
+                .hasMessageContaining("does not exist");
+        open(COPY, null);
+        assertThatThrownBy(() -> open(guest, "copy", COPY, null))
+                .hasMessageContaining("denied for table murmuration_offsets");
+    }
+
+    @Test
+    void onlyItsSuccessorEndsAWriterThatStallsWithinAStatement() throws Exception {
+        open(COPY, null);
+        sql("CREATE ROLE app LOGIN; CREATE ROLE stranger LOGIN; GRANT ALL ON copied, murmuration_offsets TO PUBLIC");
+        String app = url.replace("=test", "=app");
+        String impatient = app + "&options=-c%20statement_timeout=3s";
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        CompletableFuture<Throwable> bystander = stall(app, "other", resumed);
+        CompletableFuture<Throwable> old = stall(app, "copy", resumed);
+        try {
+            Target<Integer> stranger = open(impatient.replace("=app", "=stranger"), "copy", COPY, null);
+            assertThatThrownBy(() -> stranger.write("", "1", false, events(1))).hasMessageContaining("The role app");
+
+            Target<Integer> next = open(impatient, "copy", COPY, null);
+            await().atMost(LONG).ignoreExceptions().untilAsserted(() -> next.write("", "1", false, events(1)));
+        } finally {
+            resumed.complete(true);
+        }
+
+        assertThat(join(old)).isInstanceOf(SQLException.class);
+        assertThat(join(bystander)).isNull();
+        assertThat(copied()).containsExactly(1);
+    }
+
+    private static CompletableFuture<Throwable> stall(String url, String name, CompletableFuture<Boolean> resumed)
+            throws Exception {
+        CompletableFuture<Boolean> stalled = new CompletableFuture<>();
+        Target<Integer> target = open(
+                url,
+                name,
+                (connection, n) -> {
+                    var copy =
+                            connection.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY copied FROM STDIN");
+                    stalled.complete(true);
+                    resumed.join();
+                    copy.endCopy();
+                },
+                null);
+        CompletableFuture<Throwable> outcome = CompletableFuture.supplyAsync(
+                () -> catchThrowable(() -> target.write("", "1", false, events(1))), task -> new Thread(task).start());
+        join(stalled);
+        return outcome;
+    }
+}
