@@ -76,7 +76,7 @@ final class KafkaTargetIT {
 
     private Target<OrderEvent> target(String name, String topic) {
         Target<OrderEvent> target =
-                new KafkaTarget<>(settings, topic, "orders", name, 0, new FeedJson(OrderEvent.class));
+                new KafkaTarget<>(settings, topic, "orders", name, 0, new FeedJson(OrderEvent.class, null));
         targets.add(target);
         return target;
     }
