@@ -229,8 +229,9 @@ final class OpenApi {
         response(
                         responses,
                         "200",
-                        "An event named start for each shard, and then an unnamed one for each published event. A number that"
-                                + " is not finite is the string NaN, Infinity or -Infinity." + RECONNECTION)
+                        "An event named start for each shard, and then an unnamed one for each published event."
+                                + " A number that is not finite is the string NaN, Infinity or -Infinity."
+                                + RECONNECTION)
                 .set("content", content("text/event-stream", event));
         problem(responses, "410", "The events after the offset were trimmed or lost, or the service was resharded.");
         addCommonProblems(responses);
