@@ -85,7 +85,7 @@ final class FeedRowsTest {
 
     @Test
     void theStoredRowsAndOffsetsNeverChange() {
-        feed.publish("k", VALUE, at(1));
+        feed.publish("k", VALUE, at(1), false);
         feed.projections()
                 .apply(Projections.Change.REPORT.of(ProjectionRecord.absent("p").ownedBy("i/n")), 2, 5, 3);
         List<String> rows = new ArrayList<>();
@@ -98,6 +98,15 @@ final class FeedRowsTest {
         assertThat(feed.end() + " " + rows)
                 .isEqualTo("1-67f81b19647c0b8e [ff0a70 700a320a330a692f6e0a300a300a300a300a4e455645520a, ff0b 000000,"
                         + " ff0c0000000000000000 8e97f0a396e386fc67000305016b070145020102]");
+    }
+
+    @Test
+    void aTaggedOffsetAndTheHistoryOfARestoreNeverChange() {
+        feed.publish("k", VALUE, at(1), true);
+        feed.fork(at(1).group(), 9);
+
+        assertThat(feed.end() + " " + HexFormat.of().formatHex(store.table().valueOf(new byte[] {-1, 11})))
+                .isEqualTo("1-4014b95067f81b19 000000090001d0f2d280040199b6e0bf86aaae8a40");
     }
 
     @Test
@@ -118,7 +127,7 @@ final class FeedRowsTest {
 
     @Test
     void theLastOffsetOutlivesItsEventAndASnapshot() {
-        feed.publish("k", VALUE, at(1));
+        feed.publish("k", VALUE, at(1), false);
         FeedOffset last = feed.end();
         feed.trim(2, 60_003);
         assertThat(after(FeedOffset.START).rows()).hasSize(1);
@@ -133,11 +142,11 @@ final class FeedRowsTest {
 
     @Test
     void theSizeLimitSparesOnlyTheEventsOfTheLatestFold() {
-        IntStream.range(0, 500).forEach(any -> feed.publish("k", VALUE, at(1)));
+        IntStream.range(0, 500).forEach(any -> feed.publish("k", VALUE, at(1), false));
         feed.trim(1, 3);
         assertThat(feed.count()).isEqualTo(500);
 
-        feed.publish("k", VALUE, at(2));
+        feed.publish("k", VALUE, at(2), false);
         feed.trim(2, 3);
 
         assertThat(feed.view("", true, 3).bytes()).isBetween(7_000L, 8_000L);
@@ -149,7 +158,7 @@ final class FeedRowsTest {
                 .apply(Projections.Change.REPORT.of(ProjectionRecord.absent("p").ownedBy("i/n")), 1, 5, 3);
         assertThat(feed.view("p", true, 70_000).projections().get(0).failure()).isEmpty();
 
-        feed.publish("k", VALUE, at(2));
+        feed.publish("k", VALUE, at(2), false);
 
         assertThat(feed.view("p", true, 50_000).projections().get(0).failure()).isEmpty();
         assertThat(feed.view("p", true, 70_000).projections().get(0).failure()).startsWith("No node runs it.");

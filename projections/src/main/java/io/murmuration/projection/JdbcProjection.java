@@ -72,7 +72,7 @@ public final class JdbcProjection<E> {
     }
 
     /**
-     * Lets the projection be rebuilt. The handler also runs when a shard first begins.
+     * Lets the projection be rebuilt. The handler also runs when a shard first begins, if it can refill the target.
      *
      * @param handler deletes all that the given shard has written, and nothing of the others
      * @return this builder

@@ -128,7 +128,34 @@ public final class Projection implements AutoCloseable {
      *     {@link io.murmuration.DeclinedException} if the projection cannot be reset, or needs events that are gone
      */
     public CompletionStage<Void> rebuild() {
-        return admin.change(Projections.Change.REBUILD, name, -1);
+        return admin.change(Projections.Change.REBUILD, name, -1).thenRun(this::poll);
+    }
+
+    /**
+     * Lets the shards continue that have stopped because their target has events of another history, as after a
+     * restore. The target keeps those, and gets exactly the events that it lacks. Other shards are not affected.
+     *
+     * @return a stage that completes when the request is logged. It fails with a
+     *     {@link io.murmuration.DeclinedException} if a shard has reported that it may miss events
+     * @since 0.5.0
+     */
+    public CompletionStage<Void> resume() {
+        return admin.resume(name, -1, false).thenRun(this::poll);
+    }
+
+    /**
+     * Like {@link #resume}, but also for shards whose events were dropped, or whose target has lost its offset. They
+     * become current although the target may lack events.
+     *
+     * @return a stage that completes when the request is logged
+     * @since 0.5.0
+     */
+    public CompletionStage<Void> resumeAcceptingGap() {
+        return admin.resume(name, -1, true).thenRun(this::poll);
+    }
+
+    private void poll() {
+        runners.forEach(ProjectionRunner::poll);
     }
 
     /** Stops it on this node, and hands its shards to the others. Blocks for at most 10 s. */

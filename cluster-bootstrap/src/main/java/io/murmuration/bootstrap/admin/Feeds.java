@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,11 +66,25 @@ record Feeds(LocalNode node) {
         if (!lag.failure().isEmpty()) {
             return "failing";
         }
-        return projection.owner().isEmpty() ? "stopped" : projection.isLoading() ? "loading" : "running";
+        return projection.instance().isEmpty() ? "stopped" : projection.isLoading() ? "loading" : "running";
     }
 
     Operations.Work change(String name, Projections.Change change, RequestBody body) {
         String projection = body.allowing("projection", "shard").name("projection");
+        return request(name, projection, body, (admin, shard) -> admin.change(change, projection, shard));
+    }
+
+    Operations.Work resume(String name, RequestBody body) {
+        String projection = body.allowing("projection", "shard", "acceptGap").name("projection");
+        return request(
+                name, projection, body, (admin, shard) -> admin.resume(projection, shard, body.flag("acceptGap")));
+    }
+
+    private Operations.Work request(
+            String name,
+            String projection,
+            RequestBody body,
+            BiFunction<ProjectionAdmin, Integer, CompletionStage<Void>> change) {
         FeedAccess feed = all().stream()
                 .filter(each -> each.group().equals(name))
                 .findFirst()
@@ -81,8 +96,7 @@ record Feeds(LocalNode node) {
         int shard = body.has("shard") ? body.number("shard", feed.shards() - 1) : -1;
         try {
             return Operations.Work.of(
-                    new ProjectionAdmin(feed, body.timeout())
-                            .change(change, projection, shard)
+                    change.apply(new ProjectionAdmin(feed, body.timeout()), shard)
                             .thenApply(done -> new ProjectionChanged(name, projection)),
                     () -> "");
         } catch (IllegalArgumentException invalid) {

@@ -6,6 +6,7 @@ import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.core.apply.feed.FeedOrigin;
 import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.apply.feed.FeedQuery.Piece;
 import io.murmuration.core.apply.feed.FeedQuery.Stage;
@@ -90,7 +91,7 @@ final class FeedDriver implements FeedReader {
     @Override
     public Object answer(FeedQuery<?> query) {
         if (query instanceof FeedQuery.ReadEvents events) {
-            return feed.read(events);
+            return events.equals(FeedOrigin.QUERY) ? feed.origin(core.members().featureLevel()) : feed.read(events);
         }
         return query instanceof FeedQuery.ReadState state
                 ? read(state)

@@ -1,10 +1,13 @@
 package io.murmuration.actor.feed;
 
+import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.apply.feed.FeedView;
+import io.murmuration.core.apply.feed.ProjectionNotes;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.apply.feed.Projections;
 import io.murmuration.machine.internal.FeedAccess;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,12 @@ public final class ProjectionRunner<E> {
      * feed.
      */
     private static final int IDLE_TAKEOVER_TICKS = 30;
+
+    /**
+     * How often a node without a replica reads an idle record, which wakes the shard. All nodes count from its last
+     * change, so their reads tend to coincide.
+     */
+    private static final int IDLE_POLL_TICKS = 10;
 
     /** A worker that hangs this long no longer keeps others from taking over. */
     private static final int HUNG_TICKS = 60;
@@ -51,6 +60,9 @@ public final class ProjectionRunner<E> {
     /** The ticks for which the record has had that revision, with or without work. */
     private long unchangedTicks;
 
+    /** The record, while it is unchanged and has no work. */
+    private @Nullable ProjectionRecord idle;
+
     private boolean reportedFailure;
     private boolean polling;
     private boolean closed;
@@ -70,20 +82,45 @@ public final class ProjectionRunner<E> {
             return;
         }
         // While the shard does not answer, the owner cannot report either.
-        stillTicks += polling ? 0 : 1;
+        stillTicks += polling || idle != null ? 0 : 1;
         unchangedTicks += polling ? 0 : 1;
         if (worker != null) {
             worker.stillTicks++;
         }
         access.later(spec.tickNanos(), this::tick);
-        poll();
+        if (idle == null || unchangedTicks % IDLE_TAKEOVER_TICKS == 0 || hasNews(idle)) {
+            poll();
+        } else {
+            watch(idle);
+        }
     }
 
-    synchronized void poll() {
+    private boolean hasNews(ProjectionRecord known) {
+        return worker != null && (worker.paused || !worker.report(known).equals(known));
+    }
+
+    /** Looks for work without a linearizable read, so that the shard can become quiescent. */
+    private void watch(ProjectionRecord known) {
+        CompletionStage<FeedView> local =
+                access.peekFeed(shard, new FeedQuery.ReadProjections(spec.name()), Duration.ofNanos(spec.tickNanos()));
+        if (local != null) {
+            local.whenComplete((view, failure) -> {
+                if (failure != null || !recordIn(view).equals(known) || known.isBehind(view.end())) {
+                    poll();
+                }
+            });
+        } else if (unchangedTicks % IDLE_POLL_TICKS == 0) {
+            poll();
+        }
+    }
+
+    /** Reads the record now, and acts on it. */
+    public synchronized void poll() {
         if (!polling && !closed) {
+            idle = null;
             polling = true;
             read().thenCompose(this::decide)
-                    .whenComplete((claimed, failure) -> polled(failure == null && claimed, failure));
+                    .whenComplete((again, failure) -> polled(failure == null && again, failure));
         }
     }
 
@@ -91,7 +128,7 @@ public final class ProjectionRunner<E> {
         return access.readFeed(shard, new FeedQuery.ReadProjections(spec.name()), FeedCursor.TIMEOUT);
     }
 
-    private synchronized void polled(boolean claimed, @Nullable Throwable failure) {
+    private synchronized void polled(boolean again, @Nullable Throwable failure) {
         polling = false;
         refusals = failure == null ? 0 : refusals + 1;
         if (failure != null && refusals % HUNG_TICKS == TAKEOVER_TICKS) {
@@ -101,7 +138,7 @@ public final class ProjectionRunner<E> {
                             spec.label(shard),
                             FeedCursor.causeOf(failure).getMessage());
         }
-        if (claimed) {
+        if (again) {
             poll();
         }
     }
@@ -112,35 +149,60 @@ public final class ProjectionRunner<E> {
                 : view.projections().get(0).projection();
     }
 
-    /** Completes with whether this node has claimed the shard. */
+    /** Completes with whether it has logged a change that the next step waits for. */
     private synchronized CompletionStage<Boolean> decide(FeedView view) {
         if (closed || !view.active() || recordIn(view).isRetired()) {
             return CompletableFuture.completedFuture(false);
         }
         ProjectionRecord known = recordIn(view);
         boolean restarted = revision < 0 && known.node().equals(access.node());
-        boolean free = known.owner().isEmpty();
+        boolean free = known.instance().isEmpty();
         if (known.revision() != revision || !(free || known.isBehind(view.end()))) {
             stillTicks = 0;
         }
         unchangedTicks = known.revision() == revision ? unchangedTicks : 0;
 
         revision = known.revision();
-        if (known.owner().equals(owner)) {
-            return run(known);
+        idle = unchangedTicks >= HEARTBEAT_TICKS && !free && !known.isBehind(view.end()) ? known : null;
+        if (owns(known)) {
+            return lacksBeginning(known) ? claim(known) : run(known, view);
         }
         stopWorker();
         boolean claims = restarted
+                || (free && lacksBeginning(known) && FeedOffset.NEWEST.equals(spec.start()))
                 || (unchangedTicks >= IDLE_TAKEOVER_TICKS && access.leads(shard))
                 || stillTicks >= (free ? 0 : TAKEOVER_TICKS) + (access.leads(shard) ? 0 : FOLLOWER_TICKS);
         // A handler that hangs would otherwise take one thread after another.
-        return claims && workerEnded.isDone()
-                ? report(known.ownedBy(owner)).thenApply(done -> true)
-                : CompletableFuture.completedFuture(false);
+        return claims && workerEnded.isDone() ? claim(known) : CompletableFuture.completedFuture(false);
+    }
+
+    private boolean owns(ProjectionRecord known) {
+        return known.instance().equals(spec.instance());
+    }
+
+    /** Whether it is about to begin at an end of the feed, which would move on while the target is down. */
+    private boolean lacksBeginning(ProjectionRecord known) {
+        ProjectionNotes notes = known.notes();
+        return !spec.loadsState()
+                && !FeedOffset.START.equals(spec.start())
+                && (known.loaded() == 0 || known.wanted() > known.generation())
+                && (notes.begun().equals(ProjectionNotes.UNKNOWN) || notes.begunFor() != known.wanted());
+    }
+
+    private CompletionStage<Boolean> claim(ProjectionRecord known) {
+        ProjectionRecord own = (known.revision() == 0 ? known.with(known.notes()) : known).ownedBy(owner);
+        if (!lacksBeginning(known)) {
+            return report(own).thenApply(done -> true);
+        }
+        boolean skips = FeedOffset.NEWEST.equals(spec.start()) && known.loaded() == 0;
+        return access.readFeed(shard, new FeedQuery.ReadEvents(FeedOffset.NEWEST, 0), FeedCursor.TIMEOUT)
+                .thenCompose(newest -> report(own.with(own.notes().withBegun(newest.after(), own.wanted()))
+                        .withProgress(own.generation(), skips ? newest.end() : own.count(), own.loaded())))
+                .thenApply(done -> true);
     }
 
     /** Opening a target may fence another node, so it happens only after a read has named this one as the owner. */
-    private CompletionStage<Boolean> run(ProjectionRecord known) {
+    private CompletionStage<Boolean> run(ProjectionRecord known, FeedView view) {
         ProjectionWorker<E> current = worker;
         if (current == null || current.wanted != known.wanted()) {
             stopWorker();
@@ -149,7 +211,8 @@ public final class ProjectionRunner<E> {
             reportedFailure = false;
             spec.log().info("[{}] runs on this node", spec.label(shard));
         }
-        boolean holdsOn = current.failures == 0 || current.isStuckInState();
+        current.recorded(known);
+        boolean holdsOn = current.failures == 0 || current.isIrreplaceable(view.first());
         if (current.paused
                 && (current.failures < 2
                         || current.stillTicks >= 1 << Math.min(BACKOFF_DOUBLINGS, current.failures - 2))) {
@@ -168,7 +231,8 @@ public final class ProjectionRunner<E> {
         boolean due = (stillTicks >= HEARTBEAT_TICKS && holdsOn && !hangs)
                 || (!next.equals(known) && (!rewords || stillTicks >= REWORD_TICKS));
         reportedFailure |= due && current.failures > 1;
-        return due ? report(next).thenApply(done -> false) : CompletableFuture.completedFuture(false);
+        boolean awaited = current.awaitsRecord;
+        return due ? report(next).thenApply(done -> awaited) : CompletableFuture.completedFuture(false);
     }
 
     private CompletionStage<Void> report(ProjectionRecord next) {
@@ -198,8 +262,6 @@ public final class ProjectionRunner<E> {
 
     private CompletionStage<Void> release(ProjectionWorker<E> last) {
         return read().thenApply(this::recordIn)
-                .thenCompose(known -> known.owner().equals(owner)
-                        ? report(last.report(known).ownedBy(""))
-                        : CompletableFuture.allOf());
+                .thenCompose(known -> owns(known) ? report(last.report(known).ownedBy("")) : CompletableFuture.allOf());
     }
 }

@@ -35,6 +35,10 @@ public record ProjectionSpec<E>(
         }
     }
 
+    boolean loadsState() {
+        return start == null;
+    }
+
     ProjectionRecord.Rebuilds rebuilds() {
         if (!resets) {
             return ProjectionRecord.Rebuilds.NEVER;

@@ -3,24 +3,26 @@ package io.murmuration.actor.feed;
 import io.murmuration.Feed;
 import io.murmuration.FeedException;
 import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.core.apply.feed.FeedOrigin;
+import io.murmuration.core.apply.feed.FeedQuery;
+import io.murmuration.core.apply.feed.ProjectionNotes;
+import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
 import io.murmuration.core.apply.feed.ProjectionRecord;
+import io.murmuration.core.model.FeatureLevel;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Copies one shard's feed into a {@link Target}, until a failure pauses it. Its batches then start again at one item,
  * which finds the item that a handler cannot process. Guarded by its {@link ProjectionRunner}.
- *
- * <p>A position is the generation, a space, and either an offset or {@code loading} with a text that never recurs.
- * Targets store it.
  */
 final class ProjectionWorker<E> {
-    private static final String LOADING = "loading";
     private static final int BATCH_MAX = 1_024;
 
     /** Each empty page has waited for {@link FeedCursor#TIMEOUT}. */
@@ -35,20 +37,36 @@ final class ProjectionWorker<E> {
     final long wanted;
     private final ArrayDeque<Feed.Item<E>> pending = new ArrayDeque<>();
     private @Nullable FeedCursor<E> cursor;
-    private String position = "";
+    private final ProjectionRecord initial;
+    private final FailureText failure;
+    private Position position = Position.NONE;
+
+    /** The number of shards for a {@link Position}, or 0 while the group may be rolled back to 0.4.0. */
+    private int shards;
+
+    // The record's fields. They follow the target only once its position is known to belong to this feed.
+    private ProjectionNotes notes;
     private long generation;
     private long count;
     private long loaded;
+
     private boolean resets;
+
+    /** Whether no operator has asked for that reset, and the target may have data. */
+    private boolean replaces;
+
+    /** Whether the position must be written, even if there are no items. */
+    private boolean moves;
+
     private long writes;
 
     /** The write whose outcome is not known, and how many items it has. */
-    private @Nullable String attempted;
+    private @Nullable Position attempted;
 
     private int attemptedItems;
 
-    /** The position after which events were found to be dropped. */
-    private @Nullable String expired;
+    /** The writes that have failed at this position, each after the target was opened. */
+    private int refusals;
 
     private int batch = 1;
     private long emptyPages;
@@ -59,7 +77,9 @@ final class ProjectionWorker<E> {
     /** Whether a failure may recur before the state is loaded, so that progress does not disprove it. */
     private boolean suspect;
 
-    private String failure;
+    /** Whether the group must first learn that the target was empty, or the next owner would distrust its offset. */
+    boolean awaitsRecord;
+
     int failures;
     boolean paused = true;
 
@@ -77,32 +97,40 @@ final class ProjectionWorker<E> {
         this.generation = known.generation();
         this.count = known.count();
         this.loaded = known.loaded();
-        this.failure = known.failure();
-        if (count > 0 || loaded != 0) {
-            target.expectEarlierWrites();
-        }
+        this.initial = known;
+        this.notes = known.notes().withLoadsState(spec.loadsState());
+        this.failure = new FailureText(known);
     }
 
     /** Returns the record with what this worker knows. */
     ProjectionRecord report(ProjectionRecord known) {
         return new ProjectionRecord(
-                known.name(),
-                known.revision(),
-                known.revisedMillis(),
-                known.owner(),
-                known.wanted(),
-                generation,
-                count,
-                loaded,
-                spec.rebuilds(),
-                failure);
+                        known.name(),
+                        known.revision(),
+                        known.revisedMillis(),
+                        known.owner(),
+                        known.wanted(),
+                        generation,
+                        count,
+                        loaded,
+                        spec.rebuilds(),
+                        failure.text())
+                .with(notes);
     }
 
     /**
-     * Whether an item of the state is what fails. Another node would load all earlier ones again, and fail there too.
+     * Whether another node could not retry the item that fails. It would load the earlier state again, or find that the
+     * event was dropped.
      */
-    boolean isStuckInState() {
-        return reachesTarget && loaded > 0 && !pending.isEmpty();
+    boolean isIrreplaceable(long dropped) {
+        return reachesTarget && !pending.isEmpty() && (loaded > 0 || (notes.refused() && count < dropped));
+    }
+
+    void recorded(ProjectionRecord known) {
+        if (awaitsRecord && known.notes().standing() == Standing.STARTING) {
+            awaitsRecord = false;
+            step(this::proceed);
+        }
     }
 
     void resume() {
@@ -111,73 +139,147 @@ final class ProjectionWorker<E> {
         call(target::open, "The target cannot be opened", this::opened);
     }
 
-    private void opened(String stored) {
+    private void opened(String text) {
         reachesTarget = true;
+        Position stored = Position.parse(text);
         if (cursor != null && stored.equals(attempted)) {
             written(stored);
-            return;
+        } else if (cursor != null && stored.equals(position)) {
+            proceed();
+        } else {
+            dropCursor();
+            position = stored;
+            FeedOffset offset = Objects.requireNonNullElse(stored.offset(), FeedOffset.NEWEST);
+            whenRead(
+                    ask(new FeedQuery.ReadEvents(offset, 0)),
+                    page -> whenRead(ask(FeedOrigin.QUERY), origin -> begin(page.presence(), FeedOrigin.of(origin))));
         }
-        if (cursor == null || !stored.equals(position)) {
-            begin(stored);
-        }
-        proceed();
     }
 
-    private void begin(String stored) {
-        dropCursor();
-        adopt(stored);
-        resets = loaded >= 0 || wanted > generation || stored.equals(expired);
-        if (resets && !stored.isEmpty() && !spec.resets()) {
-            throw new IllegalStateException("It must start again, but has no onReset function.");
+    private CompletionStage<FeedQuery.Events> ask(FeedQuery.ReadEvents query) {
+        return spec.feed().access().readFeed(shard, query, FeedCursor.TIMEOUT);
+    }
+
+    private <T> void whenRead(CompletionStage<T> read, Consumer<T> then) {
+        read.whenComplete((answer, thrown) -> step(() -> {
+            if (thrown == null) {
+                then.accept(answer);
+            } else {
+                unread(FeedCursor.causeOf(thrown));
+            }
+        }));
+    }
+
+    private void begin(FeedQuery.Presence presence, FeedOrigin origin) {
+        ProjectionPlanner.Plan plan =
+                new ProjectionPlanner(spec, shard, report(initial), position, origin).plan(presence);
+        shards = origin.featureLevel() >= FeatureLevel.KEPT_WORK ? spec.feed().shards() : 0;
+        attempted = null;
+        refusals = 0;
+        resets = false;
+        suspect = false;
+        moves = true;
+        if (plan instanceof ProjectionPlanner.Stop stop) {
+            awaitOperator(stop);
+            return;
         }
-        FeedOffset after = resets ? spec.start() : FeedOffset.parse(stored.substring(stored.indexOf(' ') + 1));
-        suspect = after == null && !failure.isEmpty();
+        if (notes.standing().needsOperator()) {
+            failure.clear();
+        }
+        if (plan instanceof ProjectionPlanner.Reset reset) {
+            reset(reset);
+        } else {
+            follow((ProjectionPlanner.Follow) plan);
+        }
+    }
+
+    private void awaitOperator(ProjectionPlanner.Stop stop) {
+        if (notes.standing() != stop.standing()) {
+            spec.log().warn("[{}] has stopped ({})", spec.label(shard), stop.why());
+        }
+        notes = notes.with(stop.standing());
+        // A rebuild must ask for a higher generation than the target has.
+        generation = Math.max(generation, position.generation());
+        failure.advise(stop.why());
+        pause(2);
+    }
+
+    private void follow(ProjectionPlanner.Follow plan) {
+        cursor = new FeedCursor<>(spec.feed(), shard, plan.after(), spec.feed().pageBytes());
+        Position to = Position.at(nextGeneration(), plan.after(), shards, plan.left());
+        if (to.equals(position)) {
+            notes = notes.withRefused(notes.refused() && plan.after().count() == count);
+            adopt(to);
+            proceed();
+        } else if (plan.after().count() < 0) {
+            proceed();
+        } else {
+            write(List.of(), to);
+        }
+    }
+
+    private void reset(ProjectionPlanner.Reset plan) {
+        resets = true;
+        replaces = !plan.why().isEmpty();
+        if (replaces) {
+            spec.log().warn("[{}] resets its target ({})", spec.label(shard), plan.why());
+            failure.report(plan.why() + " It is being refilled.");
+        }
+        if (loaded != 0) {
+            target.expectEarlierWrites();
+        }
+        FeedOffset after = plan.after();
+        suspect = after == null && !failure.text().isEmpty();
         int bytes = spec.feed().pageBytes();
         cursor = after == null
                 ? new FeedCursor<>(spec.feed(), shard, id + "-" + ++writes, bytes)
                 : new FeedCursor<>(spec.feed(), shard, after, bytes);
+        if (position.offset() == null || notes.standing().isTrusted()) {
+            awaitsRecord = after == null && !notes.standing().isTrusted();
+            notes = notes.with(Standing.STARTING);
+        }
+        if (awaitsRecord) {
+            runner.poll();
+        } else {
+            proceed();
+        }
     }
 
-    private void adopt(String stored) {
-        String[] words = (stored.isEmpty() ? "0 " + LOADING + " 0" : stored).split(" ", -1);
+    private void adopt(Position stored) {
+        FeedOffset offset = stored.offset() != null
+                ? stored.offset()
+                : Objects.requireNonNull(cursor).offset();
         position = stored;
         attempted = null;
-        generation = Long.parseLong(words[0]);
-        if (words[1].equals(LOADING)) {
-            loaded = Long.parseLong(words[2]);
-            count = cursor == null ? count : cursor.offset().count();
-        } else {
-            loaded = -1;
-            count = FeedOffset.parse(words[1]).count();
-        }
+        moves = false;
+        generation = stored.generation();
+        loaded = stored.loaded();
+        count = offset.count();
+        notes = notes.with(Standing.FOLLOWING).withReached(offset);
     }
 
     private void proceed() {
-        // A failed reset may have no items. While it waited for some, another node would take over, and none report it.
-        if (!pending.isEmpty() || attempted != null) {
+        if (!pending.isEmpty()) {
             write();
-            return;
+        } else if (attempted != null) {
+            // While it waited for items, another node would take over, and none would report the failure.
+            write(List.of(), attempted);
+        } else {
+            whenRead(Objects.requireNonNull(cursor).next(), this::read);
         }
-        var unused = Objects.requireNonNull(cursor)
-                .next()
-                .whenComplete((items, thrown) -> step(() -> {
-                    if (thrown == null) {
-                        read(items);
-                    } else {
-                        unread(FeedCursor.causeOf(thrown));
-                    }
-                }));
     }
 
     /** A reset waits for the first page, so that nothing is discarded which cannot be rebuilt. */
     private void read(List<Feed.Item<E>> items) {
         pending.addAll(items);
-        if (resets || !items.isEmpty()) {
+        boolean hasOffset = !(resets && spec.loadsState())
+                && Objects.requireNonNull(cursor).offset().count() >= 0;
+        if (!items.isEmpty() || (moves && hasOffset)) {
             write();
             return;
         }
         progressed();
-        if (target.opensFreely() && ++emptyPages % EMPTY_PAGES_PER_CHECK == 0) {
+        if (++emptyPages % EMPTY_PAGES_PER_CHECK == 0) {
             // The target may have lost writes, or have some from a node with another history of the group.
             resume();
         } else {
@@ -185,51 +287,62 @@ final class ProjectionWorker<E> {
         }
     }
 
+    /** The next attempt compares the target with the feed again, and names the remedy for any gap. */
     private void unread(Throwable cause) {
         dropCursor();
         FeedException.Reason reason = cause instanceof FeedException gap ? gap.reason() : null;
-        if (reason == FeedException.Reason.TRIMMED && spec.start() == null) {
-            expired = position;
-        }
         String why = reason == null ? "The feed cannot be read: " + cause : String.valueOf(cause.getMessage());
-        if (reason == FeedException.Reason.LOST) {
-            why += " The command 'projections rebuild' does that.";
+        if (reason == FeedException.Reason.TRIMMED
+                || reason == FeedException.Reason.LOST
+                || spec.feed().access().isStopped()) {
+            pause(1);
+            return;
         }
-        failure = reason != null || loaded >= 0 ? why : failure;
+        if (reason != null || loaded > 0) {
+            failure.report(why);
+        }
         failed(why, cause);
     }
 
+    /** A target that refuses any item of the first page also rolls back an automatic reset. */
     private void write() {
-        List<Feed.Item<E>> items = pending.stream().limit(batch).toList();
-        String from = position;
-        String to = Math.max(generation, wanted) + " " + after(items);
+        List<Feed.Item<E>> items =
+                pending.stream().limit(resets && replaces ? BATCH_MAX : batch).toList();
+        write(items, after(items));
+    }
+
+    private void write(List<Feed.Item<E>> items, Position to) {
+        String from = position.text();
         boolean first = resets;
         attempted = to;
         attemptedItems = items.size();
         String problem = items.isEmpty()
-                ? "The target cannot be reset"
+                ? (first ? "The target cannot be reset" : "The target cannot store its offset")
                 : (items.size() == 1 ? describe(items.get(0)) : "A batch") + " cannot be processed"
                         + (first && spec.resets() ? ", or the reset before it has failed" : "");
         call(
                 () -> {
-                    target.write(from, to, first, items);
+                    target.write(from, to.text(), first, items);
                     return to;
                 },
                 problem,
                 this::written);
     }
 
-    private String after(List<Feed.Item<E>> items) {
+    private long nextGeneration() {
+        return Math.max(position.generation(), wanted);
+    }
+
+    private Position after(List<Feed.Item<E>> items) {
         Feed.Item<E> last = items.isEmpty() ? null : items.get(items.size() - 1);
-        if (last instanceof Feed.Event<E> event) {
-            return event.offset();
+        if (last instanceof Feed.State<E>) {
+            return Position.loading(
+                    nextGeneration(), (resets ? 0 : loaded) + items.size(), id + "-" + ++writes, shards);
         }
-        if (last instanceof Feed.StateEnd<E> end) {
-            return end.offset();
-        }
-        return spec.start() == null
-                ? LOADING + " " + ((resets ? 0 : loaded) + items.size()) + " " + id + "-" + ++writes
-                : Objects.requireNonNull(cursor).offset().toString();
+        FeedOffset offset = last instanceof Feed.Event<E> event
+                ? FeedOffset.parse(event.offset())
+                : Objects.requireNonNull(cursor).offset();
+        return Position.at(nextGeneration(), offset, shards, null);
     }
 
     private static String describe(Feed.Item<?> item) {
@@ -243,7 +356,7 @@ final class ProjectionWorker<E> {
                 : "The end of the state";
     }
 
-    private void written(String to) {
+    private void written(Position to) {
         for (int done = 0; done < attemptedItems; done++) {
             pending.remove();
         }
@@ -252,6 +365,8 @@ final class ProjectionWorker<E> {
                 ? attemptedItems / 2
                 : Math.max(batch, Math.min(BATCH_MAX, 2 * attemptedItems));
         resets = false;
+        refusals = 0;
+        notes = notes.withRefused(false);
         adopt(to);
         progressed();
         proceed();
@@ -259,32 +374,48 @@ final class ProjectionWorker<E> {
 
     private void progressed() {
         stillTicks = 0;
-        if (suspect && loaded >= 0) {
+        if (moves || (suspect && loaded >= 0)) {
             return;
         }
-        if (!failure.isEmpty()) {
+        if (!failure.text().isEmpty()) {
             spec.log().info("[{}] continues", spec.label(shard));
         }
         failures = 0;
-        failure = "";
+        failure.clear();
     }
 
     /** One failure may be a conflict or a stale connection, so only a repeated or slow one is reported. */
     private void failed(String why, Throwable cause) {
-        paused = true;
-        batch = 1;
-        failures += failures == 0 && stillTicks > 2 ? 2 : 1;
-        stillTicks = 0;
-        if (failures == 2 || (failures == 1 && cause instanceof FeedException)) {
+        int weight = failures == 0 && stillTicks > 2 ? 2 : 1;
+        if (failures + weight == 2 || (failures == 0 && cause instanceof FeedException)) {
             spec.log().warn("[{}] failed, and will retry ({})", spec.label(shard), why, cause);
         }
-        failure = failures > 1 ? why : failure;
-        if (failures == 1) {
+        if (failures + weight > 1) {
+            failure.report(why);
+        }
+        pause(weight);
+    }
+
+    private void pause(int weight) {
+        paused = true;
+        batch = 1;
+        stillTicks = 0;
+        failures += weight;
+        if (failures == weight) {
             runner.poll();
         }
     }
 
-    private void call(Callable<String> blocking, String problem, Consumer<String> then) {
+    private void targetFailed(String problem, Throwable thrown) {
+        if (reachesTarget && !resets && pending.peek() instanceof Feed.Event<E> && ++refusals > 1) {
+            notes = notes.withRefused(true);
+        }
+        String cause = Causes.describe(thrown);
+        failure.note(cause);
+        failed(problem + ": " + cause, thrown);
+    }
+
+    private <T> void call(Callable<T> blocking, String problem, Consumer<T> then) {
         inTarget = true;
         spec.threads().execute(() -> {
             Runnable result = isStopped() ? () -> {} : outcome(blocking, problem, then);
@@ -298,12 +429,12 @@ final class ProjectionWorker<E> {
         });
     }
 
-    private Runnable outcome(Callable<String> blocking, String problem, Consumer<String> then) {
+    private <T> Runnable outcome(Callable<T> blocking, String problem, Consumer<T> then) {
         try {
-            String stored = blocking.call();
+            T stored = blocking.call();
             return () -> then.accept(stored);
         } catch (Throwable thrown) {
-            return () -> failed(problem + ": " + Causes.describe(thrown), thrown);
+            return () -> targetFailed(problem, thrown);
         }
     }
 
@@ -321,7 +452,7 @@ final class ProjectionWorker<E> {
                 }
             } catch (RuntimeException thrown) {
                 dropCursor();
-                failed("It cannot continue at the position \"" + position + "\": " + thrown.getMessage(), thrown);
+                failed("It cannot continue. " + thrown.getMessage(), thrown);
             }
         }
     }

@@ -8,13 +8,11 @@ import java.util.List;
  * exactly once, however many nodes believe that they run the shard. The methods block, and are called one at a time.
  */
 public interface Target<E> {
-    /** Returns the stored position, or an empty text. It is called first, and again after each failure. */
+    /**
+     * Returns the stored position, or an empty text. It is called first, after each failure, and now and then while
+     * idle.
+     */
     String open() throws Exception;
-
-    /** Whether {@link #open} is cheap and fences no other node, so that an idle projection may repeat it. */
-    default boolean opensFreely() {
-        return true;
-    }
 
     /**
      * Applies items and stores a position, all or nothing. It must fail unless the stored position is still

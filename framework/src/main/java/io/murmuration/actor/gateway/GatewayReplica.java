@@ -260,6 +260,11 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     }
 
     @Override
+    public <R> CompletionStage<R> peekFeed(int shard, Query<R> query, Duration timeout) {
+        return read(context -> evaluator.answer(context, query), timeout, true);
+    }
+
+    @Override
     public boolean leads(int shard) {
         return isLeader();
     }

@@ -81,6 +81,11 @@ public record LevelRules(int level, boolean standalone) {
         return level >= FeatureLevel.KEPT_WORK;
     }
 
+    /** Whether the offset of an event names the group that has published it. */
+    boolean tagsOffsets() {
+        return level >= FeatureLevel.KEPT_WORK;
+    }
+
     /** Whether the digests for a replay list the parts of their types. */
     boolean describesDigests() {
         return level >= FeatureLevel.KEPT_WORK;

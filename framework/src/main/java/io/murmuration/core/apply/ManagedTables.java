@@ -196,7 +196,7 @@ public final class ManagedTables {
                 chain.addAction(key, due, each.digest());
             } else if (each.action() instanceof Action.Publish) {
                 if (feed != null) {
-                    feed.publish(key, value, meta);
+                    feed.publish(key, value, meta, rules.tagsOffsets());
                 }
                 chain.addAction(key, OutcomeChain.PUBLISHED, each.digest());
             } else {

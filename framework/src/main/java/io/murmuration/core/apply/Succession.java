@@ -1,6 +1,7 @@
 package io.murmuration.core.apply;
 
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.InvariantViolation;
 import io.murmuration.core.model.Members;
@@ -50,6 +51,10 @@ public final class Succession {
             release(state);
         }
         RestorePoint start = snapshot.start();
+        FeedRows feed = state.storedFeed();
+        if (feed != null) {
+            feed.fork(logged, start.last().index());
+        }
         return new Image<>(
                 start.last(),
                 start.members(founded),

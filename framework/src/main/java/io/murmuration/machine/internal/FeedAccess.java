@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** What the framework's clients offer to the consumers of a feed. A single group is shard 0. Thread-safe. */
 public interface FeedAccess extends ClientDetails {
@@ -26,7 +27,12 @@ public interface FeedAccess extends ClientDetails {
     /** Runs a linearizable query of the feed, which no call observer sees. */
     <R> CompletionStage<R> readFeed(int shard, Query<R> query, Duration timeout);
 
-    /** Waits for an answer to such a query. */
+    /** Asks this node's replica, which may be stale but wakes no quiescent group. Returns null if there is none. */
+    default <R> @Nullable CompletionStage<R> peekFeed(int shard, Query<R> query, Duration timeout) {
+        return null;
+    }
+
+    /** Waits for an answer to a linearizable query. */
     <R> CompletableFuture<R> awaitFeed(int shard, Query<R> query, Predicate<R> condition, Duration timeout);
 
     /** Logs a change to the record of a projection. */

@@ -351,6 +351,11 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
     }
 
     @Override
+    public <R> @Nullable CompletionStage<R> peekFeed(int shard, Query<R> query, Duration timeout) {
+        return slots.get(shard).replica() instanceof FeedAccess replica ? replica.peekFeed(0, query, timeout) : null;
+    }
+
+    @Override
     public <R> CompletableFuture<R> awaitFeed(int shard, Query<R> query, Predicate<R> condition, Duration timeout) {
         return slots.get(shard)
                 .await(timeout, (client, left) -> ((FeedAccess) client).awaitFeed(0, query, condition, left));

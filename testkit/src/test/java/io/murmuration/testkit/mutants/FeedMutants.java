@@ -31,6 +31,7 @@ final class FeedMutants {
                                 "actor/feed/FeedCursor.java",
                                 "page.presence() != Presence.RETAINED",
                                 "page.presence() == Presence.LOST")
+                        .patch("actor/feed/ProjectionPlanner.java", "TRIMMED -> overtaken", "TRIMMED -> retained")
                         .withFaults(FEED + "CRASH")
                         .caughtBy("EVENT_ONCE")
                         .from(13),
@@ -39,6 +40,7 @@ final class FeedMutants {
                                 "actor/feed/FeedCursor.java",
                                 "page.presence() != Presence.RETAINED",
                                 "page.presence() == Presence.TRIMMED")
+                        .patch("actor/feed/ProjectionPlanner.java", "LOST -> foreign", "LOST -> retained")
                         .withFaults(SHARDS + FEED + "RESTORE_BACKUP,LOST_MAJORITY")
                         .caughtBy("EVENT_ONCE"),
                 Mutant.of("state gets a later offset", SOURCE, "the events during its encoding are missed")
@@ -59,11 +61,8 @@ final class FeedMutants {
                         .withFaults(FEED + "LOSS")
                         .caughtBy("EVENT_ONCE"),
                 Mutant.of("idle projection trusts its target", SOURCE, "it keeps the events of a lost history")
-                        .patch("actor/feed/ProjectionWorker.java", "target.opensFreely() &&", "false &&")
-                        .withFaults(SHARDS + FEED + "RESTORE_BACKUP,LOST_MAJORITY")
-                        .from(203)
-                        .caughtBy("EVENT_ONCE")
-                        .from(89),
+                        .patch("actor/feed/ProjectionWorker.java", "++emptyPages % EMPTY_PAGES_PER_CHECK == 0", "false")
+                        .caughtByUnitTest(ProjectionMutants.RULES + "anIdleProjectionNoticesTheWritesOfAPredecessor"),
                 Mutant.of(
                                 "idle shard keeps an owner that is gone",
                                 SOURCE,

@@ -93,6 +93,7 @@ final class Mutants {
         all.addAll(RolloutMutants.all());
         all.addAll(SchemaMutants.ofServices());
         all.addAll(FeedMutants.all());
+        all.addAll(ProjectionMutants.all());
         all.addAll(ResultMutants.all());
         all.addAll(PurgeMutants.all());
         all.addAll(EntityMutants.recovery());

@@ -42,7 +42,7 @@ final class SeedSearchTest {
 
     // A projection's steps in a trace. Its position is a generation, followed by an offset once the state is loaded.
     private static final String STARTS = ".* from '' to .*";
-    private static final String FOLLOWS_EVENTS = ".* from '(\\d+) (\\d+)-\\w+' to '\\1 (?!\\2-)\\d+-\\w+'";
+    private static final String FOLLOWS_EVENTS = ".* from '(\\d+) (\\d+)-[\\w ]+' to '\\1 (?!\\2-)\\d+-[\\w ]+'";
     private static final String REBUILDS = ".* from '(\\d+) .*' to '(?!\\1 ).*";
 
     @Test

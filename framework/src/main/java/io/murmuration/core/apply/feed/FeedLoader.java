@@ -18,7 +18,7 @@ public final class FeedLoader {
     public FeedLoader(FeedOffset first, BiConsumer<byte[], byte[]> rows) {
         this.rows = rows;
         this.count = first.count();
-        rows.accept(FeedTable.HEAD, FeedRows.headOf(first, 0));
+        rows.accept(FeedTable.HEAD, FeedRows.headOf(first, 0, FeedHistory.NONE));
     }
 
     /** How many events precede the next. */
@@ -44,9 +44,18 @@ public final class FeedLoader {
 
     /** Keeps a projection of this name from running until an operator forgets it. */
     public static Row retired(String projection) {
+        return rowOf(ProjectionRecord.retired(projection));
+    }
+
+    /** Records that a projection has had this many events of the feed. */
+    public static Row reached(String projection, long count, boolean loadsState) {
+        var rebuilds = loadsState ? ProjectionRecord.Rebuilds.ALWAYS : ProjectionRecord.Rebuilds.NEVER;
+        return rowOf(new ProjectionRecord(projection, 1, 0, "", 0, 0, count, -1, rebuilds, ""));
+    }
+
+    private static Row rowOf(ProjectionRecord projection) {
         return new Row(
-                FeedTable.projection(projection),
-                ProjectionRecord.retired(projection).text().getBytes(UTF_8));
+                FeedTable.projection(projection.name()), projection.text().getBytes(UTF_8));
     }
 
     /** The record in a row, or null if it holds something else. */

@@ -2,6 +2,7 @@ package io.murmuration.core.apply.feed;
 
 import io.murmuration.machine.Meta;
 import java.util.HexFormat;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -10,9 +11,10 @@ import java.util.regex.Pattern;
  *
  * @param count how many events precede it
  * @param history a hash of the entries that have published them. An offset therefore survives a restore or a recovery
- *     exactly if its events do
+ *     exactly if its events do. From feature level 7, its upper half is a {@link #tag}
  */
 public record FeedOffset(long count, long history) {
+    /** Also stands for the start of an imported feed, which has a hash of its own. */
     public static final FeedOffset START = new FeedOffset(0, 0);
 
     /** Stand for the two ends of the retained events, until a replica resolves them. */
@@ -39,10 +41,22 @@ public record FeedOffset(long count, long history) {
     }
 
     /** The offset after one more event of an entry. The stamp tells two leaderships of one term apart. */
-    FeedOffset next(Meta meta) {
-        long group = mix(meta.group().getMostSignificantBits()) ^ meta.group().getLeastSignificantBits();
-        return new FeedOffset(
-                count + 1, mix(mix(mix(mix(history ^ group) ^ meta.term()) ^ meta.index()) ^ meta.stamp()));
+    FeedOffset next(Meta meta, boolean tagged) {
+        long hash = mix(mix(mix(mix(history ^ hashOf(meta.group())) ^ meta.term()) ^ meta.index()) ^ meta.stamp());
+        return new FeedOffset(count + 1, tagged ? ((long) tagOf(meta.group()) << 32) | (hash >>> 32) : hash);
+    }
+
+    /** Identifies the group that has published the preceding event. Each restore and recovery creates a new group. */
+    int tag() {
+        return (int) (history >>> 32);
+    }
+
+    static int tagOf(UUID group) {
+        return (int) (mix(hashOf(group)) >>> 32);
+    }
+
+    private static long hashOf(UUID group) {
+        return mix(group.getMostSignificantBits()) ^ group.getLeastSignificantBits();
     }
 
     private static long mix(long word) {

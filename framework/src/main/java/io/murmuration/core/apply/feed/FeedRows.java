@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
@@ -48,6 +49,7 @@ public final class FeedRows {
     private boolean loaded;
     private FeedOffset first = FeedOffset.START;
     private FeedOffset end = FeedOffset.START;
+    private FeedHistory history = FeedHistory.NONE;
     private long firstPosition;
     private long endPosition;
     private long firstMillis;
@@ -76,9 +78,10 @@ public final class FeedRows {
             return;
         }
         byte[] stored = table.current().valueOf(FeedTable.HEAD);
-        RowInput head = new RowInput(stored.length > 0 ? stored : headOf(FeedOffset.START, 0));
+        RowInput head = new RowInput(stored.length > 0 ? stored : headOf(FeedOffset.START, 0, FeedHistory.NONE));
         first = new FeedOffset(head.number(), head.number());
         firstPosition = head.number();
+        history = FeedHistory.read(head);
         end = first;
         endPosition = firstPosition;
         latestPosition = firstPosition;
@@ -94,12 +97,28 @@ public final class FeedRows {
         loaded = true;
     }
 
-    static byte[] headOf(FeedOffset offset, long position) {
-        return new RowOutput()
-                .number(offset.count())
-                .number(offset.history())
-                .number(position)
-                .finish();
+    static byte[] headOf(FeedOffset offset, long position, FeedHistory history) {
+        RowOutput out =
+                new RowOutput().number(offset.count()).number(offset.history()).number(position);
+        return history.writeTo(out).finish();
+    }
+
+    private void storeHead(long index) {
+        table.put(FeedTable.HEAD, headOf(first, firstPosition, history), index);
+    }
+
+    /** A restored or recovered group begins at this index. An unused feed gets no row, so that any release reads it. */
+    public void fork(UUID predecessor, long index) {
+        if (!end().equals(FeedOffset.START) || !projections.named("").isEmpty()) {
+            history = history.forked(predecessor, end, index);
+            storeHead(index);
+        }
+    }
+
+    /** Answers {@link FeedOrigin#QUERY}. */
+    public FeedQuery.Events origin(int featureLevel) {
+        load();
+        return new FeedOrigin(first, featureLevel, history).answer(end.count());
     }
 
     private static long sizeOf(byte[] stored) {
@@ -141,17 +160,20 @@ public final class FeedRows {
                 : declaredBytes;
     }
 
-    public void publish(String key, Encoded value, Meta meta) {
+    public void publish(String key, Encoded value, Meta meta, boolean tagged) {
         long elapsed = meta.elapsed().toMillis();
         firstMillis = count() == 0 ? elapsed : firstMillis;
-        if (end.count() == 0) {
-            table.put(FeedTable.HEAD, headOf(first, firstPosition), meta.index());
+        if (tagged && history.taggedFrom() > end.count()) {
+            history = history.tagging(end.count());
+            storeHead(meta.index());
+        } else if (end.count() == 0) {
+            storeHead(meta.index());
         }
         if (meta.index() != latestIndex) {
             latestIndex = meta.index();
             latestPosition = endPosition;
         }
-        FeedOffset next = end.next(meta);
+        FeedOffset next = end.next(meta, tagged);
         byte[] stored =
                 new EventRow(next.history(), endPosition, elapsed, meta.time().toEpochMilli(), key, value).stored();
         table.replace(FeedTable.event(end.count()), 0, stored, meta.index());
@@ -194,7 +216,7 @@ public final class FeedRows {
             firstPosition += sizeOf(stored);
             return true;
         });
-        table.put(FeedTable.HEAD, headOf(first, firstPosition), index);
+        storeHead(index);
     }
 
     /** Visits the events after a count, until the visitor returns false. A missing one stops the replica. */
@@ -220,9 +242,12 @@ public final class FeedRows {
         FeedOffset after = asked.after();
         if (after.count() < 0) {
             after = after.equals(FeedOffset.OLDEST) ? first : end;
+        } else if (after.equals(FeedOffset.START) && first.count() == 0) {
+            after = first;
         }
         if (after.count() < first.count()) {
-            return new FeedQuery.Events(Presence.TRIMMED, first, end.count(), List.of());
+            Presence presence = history.excludes(after, end) ? Presence.LOST : Presence.TRIMMED;
+            return new FeedQuery.Events(presence, first, end.count(), List.of());
         }
         if (after.count() > end.count() || after.history() != historyAt(after.count())) {
             return new FeedQuery.Events(Presence.LOST, first, end.count(), List.of());
@@ -259,6 +284,7 @@ public final class FeedRows {
     public FeedView view(String projection, boolean activated, long elapsedMillis) {
         long age = count() == 0 ? 0 : elapsedMillis - firstMillis;
         List<FeedView.Lag> lags = projections.named(projection).stream()
+                .map(each -> each.revision() <= history.restoredIndex() ? each.restored() : each)
                 .map(each -> lagOf(each, age, elapsedMillis))
                 .toList();
         return new FeedView(

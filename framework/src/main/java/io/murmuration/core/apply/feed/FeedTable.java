@@ -13,7 +13,10 @@ public final class FeedTable {
     /** The prefix of a projection's name. */
     static final byte[] PROJECTIONS = {KeyPrefixes.NO_ENTITY, KeyPrefixes.PROJECTION};
 
-    /** Holds the offset and position before the oldest event. It also keeps scans away from the deleted events. */
+    /**
+     * Holds the offset and position before the oldest event, and the {@link FeedHistory}. It also keeps scans away from
+     * the deleted events.
+     */
     static final byte[] HEAD = {KeyPrefixes.NO_ENTITY, KeyPrefixes.FEED_HEAD};
 
     private final EntityStore store;

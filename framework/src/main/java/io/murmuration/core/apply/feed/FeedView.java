@@ -60,6 +60,9 @@ public record FeedView(
 
     /** Says why a projection cannot be rebuilt, or returns null. */
     public @Nullable String whyNoRebuild(ProjectionRecord projection) {
+        if (projection.notes().standing() == ProjectionNotes.Standing.RESHARDED) {
+            return ProjectionRecord.RESHARDED;
+        }
         return switch (projection.rebuilds()) {
             case NEVER ->
                 "The projection " + projection.name()
@@ -69,7 +72,7 @@ public record FeedView(
                         ? null
                         : "The projection " + projection.name()
                                 + " needs all events, but the oldest have been dropped. Let it start from"
-                                + " the state, or from the oldest event.";
+                                + " the state, or resume it, which keeps its target.";
             case ALWAYS -> null;
         };
     }

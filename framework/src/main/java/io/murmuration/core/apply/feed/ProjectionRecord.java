@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.feed;
 
+import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -9,7 +10,8 @@ import java.util.stream.Stream;
  *
  * @param revision the log index of its last change; 0 if it does not exist
  * @param revisedMillis the elapsed log time of that change
- * @param owner the instance that runs it, then a slash and its node; empty if there is none
+ * @param owner the instance that runs it, a space and any {@link ProjectionNotes}, then a slash and its node. The
+ *     instance and the node are empty if none runs it
  * @param wanted the generation that an operator has asked for
  * @param generation the generation in the target, which each rebuild raises
  * @param count how many events the target reflects, or will when it has the state
@@ -27,6 +29,10 @@ public record ProjectionRecord(
         long loaded,
         Rebuilds rebuilds,
         String failure) {
+    /** Why a target with the data of other shards can be neither rebuilt nor resumed. */
+    public static final String RESHARDED = "The number of shards has changed, so it would count data twice. Start it"
+            + " under a new name, and forget this one.";
+
     private static final int FAILURE_CHARS_MAX = 600;
     private static final int FIELDS = 10;
 
@@ -42,7 +48,11 @@ public record ProjectionRecord(
 
     /** Makes the failure one short line, which is valid Unicode. */
     public ProjectionRecord {
-        failure = failure.isEmpty()
+        failure = oneLine(failure);
+    }
+
+    public static String oneLine(String failure) {
+        return failure.isEmpty()
                 ? ""
                 : failure.substring(0, Math.min(failure.length(), FAILURE_CHARS_MAX))
                         .replaceAll("[\\p{Cc}\\p{Cs}]", " ");
@@ -55,18 +65,7 @@ public record ProjectionRecord(
 
     /** A projection whose target has the data and positions of other shards. No node runs it. */
     static ProjectionRecord retired(String name) {
-        return new ProjectionRecord(
-                name,
-                1,
-                0,
-                RETIRED,
-                0,
-                0,
-                1,
-                -1,
-                Rebuilds.NEVER,
-                "The number of shards has changed, so it would count data twice. Start it under a new"
-                        + " name, and forget this one.");
+        return new ProjectionRecord(name, 1, 0, RETIRED, 0, 0, 1, -1, Rebuilds.NEVER, RESHARDED);
     }
 
     public boolean isRetired() {
@@ -102,7 +101,51 @@ public record ProjectionRecord(
                 name, index, elapsedMillis, owner, asked, generation, count, loaded, rebuilds, failure);
     }
 
+    /** The record of a predecessor. Its owner is gone, and the target may have changed since. */
+    ProjectionRecord restored() {
+        Standing before = notes().standing();
+        return isRetired()
+                ? this
+                : with(notes().with(before.isTrusted() ? Standing.RESTORED : before))
+                        .ownedBy("");
+    }
+
+    public ProjectionNotes notes() {
+        if (!notesText().isEmpty()) {
+            return ProjectionNotes.parse(notesText().strip());
+        }
+        Standing standing = isRetired() ? Standing.RESHARDED : revision == 0 ? Standing.NEW : Standing.FOLLOWING;
+        return ProjectionNotes.initial(standing, rebuilds == Rebuilds.ALWAYS);
+    }
+
+    /** The instance that runs it, or empty. */
+    public String instance() {
+        return beforeNode().split(" ", 2)[0];
+    }
+
+    private String notesText() {
+        return beforeNode().substring(instance().length());
+    }
+
+    private String beforeNode() {
+        return owner.substring(0, Math.max(0, owner.indexOf('/')));
+    }
+
+    public ProjectionRecord with(ProjectionNotes notes) {
+        return withOwner(instance() + " " + notes.text() + "/" + node());
+    }
+
+    public ProjectionRecord withProgress(long generation, long count, long loaded) {
+        return new ProjectionRecord(
+                name, revision, revisedMillis, owner, wanted, generation, count, loaded, rebuilds, failure);
+    }
+
+    /** Takes an instance, a slash and its node, or an empty text. The notes stay. */
     public ProjectionRecord ownedBy(String next) {
+        return notesText().isEmpty() ? withOwner(next) : withOwner(next).with(notes());
+    }
+
+    private ProjectionRecord withOwner(String next) {
         return new ProjectionRecord(
                 name, revision, revisedMillis, next, wanted, generation, count, loaded, rebuilds, failure);
     }
@@ -117,9 +160,14 @@ public record ProjectionRecord(
         return owner.substring(owner.indexOf('/') + 1);
     }
 
-    /** Whether it loads the state, or is about to start again. */
+    /** Whether it has stopped until it is rebuilt, resumed or renamed. */
+    public boolean needsOperator() {
+        return !failure.isEmpty() && notes().standing().needsOperator();
+    }
+
+    /** Whether it loads the state, is about to start again, or has yet to compare its target with the feed. */
     public boolean isLoading() {
-        return loaded >= 0 || wanted > generation;
+        return wanted > generation || (!needsOperator() && (loaded >= 0 || notes().standing() != Standing.FOLLOWING));
     }
 
     /** Whether it has work to do, given the end of the feed. */

@@ -18,6 +18,10 @@ public final class RowInput {
                 "a row of its timers, effects, events or idempotency keys is missing or malformed", null);
     }
 
+    public boolean isAtEnd() {
+        return position == bytes.length;
+    }
+
     public long number() {
         long value = 0;
         for (int shift = 0; position < bytes.length; shift += 7) {

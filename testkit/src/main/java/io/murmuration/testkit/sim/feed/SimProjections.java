@@ -6,6 +6,9 @@ import io.murmuration.actor.feed.ProjectionAdmin;
 import io.murmuration.actor.feed.ProjectionRunner;
 import io.murmuration.actor.feed.ProjectionSpec;
 import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.core.apply.feed.FeedQuery;
+import io.murmuration.core.apply.feed.FeedView;
+import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.apply.feed.Projections;
 import io.murmuration.machine.MachineOptions;
@@ -32,7 +35,8 @@ import org.slf4j.helpers.NOPLogger;
 
 /**
  * Runs two projections of {@link Tallies} on every process, and rebuilds them now and then. One starts from the state.
- * The other needs all events, so the retention may stop it. It does nothing for any other machine.
+ * The other needs all events, so the retention may stop it, and it is resumed after a restore. It does nothing for any
+ * other machine.
  */
 public final class SimProjections {
     private static final String STATE = "state";
@@ -47,6 +51,7 @@ public final class SimProjections {
     private final Map<String, List<TallyTable>> tables = new LinkedHashMap<>();
     private final Map<SimNode, Started> started = new LinkedHashMap<>();
     private boolean running;
+    private boolean forgot;
     private int starts;
     private String reported = "";
 
@@ -145,35 +150,95 @@ public final class SimProjections {
     private void operate(ProjectionAdmin admin) {
         int shard = random().nextInt(shards.size());
         if (!engine.isCalm() && random().chance(0.08)) {
+            boolean rebuilds = random().chance(0.8);
+            forgot |= !rebuilds;
             var unused = admin.change(
-                    random().chance(0.8) ? Projections.Change.REBUILD : Projections.Change.FORGET,
+                    rebuilds ? Projections.Change.REBUILD : Projections.Change.FORGET,
                     random().pick(List.copyOf(tables.keySet())),
                     shard);
         }
         admin.view(shard, "")
-                .thenAccept(view -> engine.checked(
-                        () -> view.projections().forEach(lag -> inspect(admin, shard, lag.projection()))));
+                .thenAccept(view -> engine.checked(() -> view.projections().forEach(lag -> {
+                    inspect(view, shard, lag.projection());
+                    followAdvice(admin, shard, lag.projection());
+                })));
+        if (rewritten.getAsBoolean() && hasOneHistory(shard)) {
+            keepIfUndone(admin, shard);
+        }
     }
 
-    /** Does what the message of a lost offset tells an operator. */
-    private void inspect(ProjectionAdmin admin, int shard, ProjectionRecord projection) {
+    private TallyTable table(String name, int shard) {
+        return Objects.requireNonNull(tables.get(name)).get(shard);
+    }
+
+    /** A predecessor that still runs may reset a target that has its own events. */
+    private boolean hasOneHistory(int shard) {
+        return groupsOf(shard).size() == 1;
+    }
+
+    private List<?> groupsOf(int shard) {
+        return shards.get(shard).nodes().stream()
+                .filter(SimNode::up)
+                .map(SimNode::groupId)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+    }
+
+    private void keepIfUndone(ProjectionAdmin admin, int shard) {
+        TallyTable table = table(STATE, shard);
+        String position = table.position();
+        FeedOffset offset = TallyTable.offsetIn(position);
+        List<?> groups = groupsOf(shard);
+        if (offset != null) {
+            admin.access()
+                    .readFeed(shard, new FeedQuery.ReadEvents(offset, 0), admin.timeout())
+                    .thenAccept(page -> {
+                        if (page.presence() == FeedQuery.Presence.LOST) {
+                            table.keep(position, () -> groupsOf(shard).equals(groups));
+                        }
+                    });
+        }
+    }
+
+    private void inspect(FeedView view, int shard, ProjectionRecord projection) {
         reported = projection.toString();
-        if (!projection.failure().contains("projections rebuild")) {
+        TallyTable table = table(projection.name(), shard);
+        if (!projection.isBehind(view.end()) && table.furthest() < view.end()) {
+            throw Invariant.EVENT_ONCE.violatedBy("A projection with " + table + " is current: " + reported);
+        }
+        if (rewritten.getAsBoolean()) {
             return;
         }
-        if (!rewritten.getAsBoolean()) {
+        boolean refused = projection.notes().refused();
+        if (refused && projection.notes().reached().equals(TallyTable.offsetIn(table.position()))) {
+            table.keep(table.position(), () -> table.refuses() && !forgot && !rewritten.getAsBoolean());
+        }
+        boolean mayHaveGap = projection.name().equals(EVENTS) || refused || forgot;
+        if (projection.needsOperator() && !(mayHaveGap && projection.notes().standing() == Standing.GAP)) {
             throw Invariant.NO_FALSE_ALARM.violatedBy(
                     "No entry was lost, but a projection reports: " + projection.failure());
         }
-        if (!projection.isLoading()) {
-            var unused = admin.change(Projections.Change.REBUILD, projection.name(), shard);
+    }
+
+    /** Runs a command that the failure names, often late enough for the feed to turn over. It accepts no gap. */
+    private void followAdvice(ProjectionAdmin admin, int shard, ProjectionRecord projection) {
+        String name = projection.name();
+        if (!projection.needsOperator() || projection.isLoading() || !(engine.isCalm() || random().chance(0.2))) {
+            return;
+        }
+        if (name.equals(EVENTS) && projection.notes().standing() == Standing.FORKED) {
+            table(name, shard).mayResume = true;
+            var unused = admin.resume(name, shard, false);
+        } else if (projection.failure().contains("projections rebuild")) {
+            var unused = admin.change(Projections.Change.REBUILD, name, shard);
         }
     }
 
     /** Requires that the projection reaches the state once the faults and the load have ended, and stops it. */
     public void demand() {
         for (int shard = 0; running && shard < shards.size(); shard++) {
-            TallyTable table = Objects.requireNonNull(tables.get(STATE)).get(shard);
+            TallyTable table = table(STATE, shard);
             for (int ticks = 0; !statesOf(shard).contains(table.tallies); ticks++) {
                 if (ticks == RECOVERY_TICKS) {
                     throw Invariant.EVENT_ONCE.violatedBy("The projection of shard " + shard + " stays at " + table

@@ -2,21 +2,40 @@ package io.murmuration.testkit.sim.feed;
 
 import io.murmuration.Feed;
 import io.murmuration.actor.feed.Target;
+import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.testkit.sim.engine.SimEngine;
 import io.murmuration.testkit.sim.model.Invariant;
 import io.murmuration.testkit.sim.profile.FaultProfile;
 import io.murmuration.testkit.sim.profile.SimRandom;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
-/** A database with one shard's tallies, which all nodes share. Its transactions fail before or after their commit. */
+/**
+ * A database with one shard's tallies, which all nodes share. Its transactions fail before or after their commit, and
+ * at times it refuses all events.
+ */
 final class TallyTable implements Target<Tallies.Changed> {
     final Map<String, Tallies.Tally> tallies = new TreeMap<>();
     private final SimEngine engine;
     private final SimRandom random;
     private final double failures;
+    private final SimRandom refusals;
+
+    /** The tallies at each offset that it has had. A resumed target keeps later ones, but the next event fits these. */
+    private final Map<FeedOffset, Map<String, Tallies.Tally>> earlier = new HashMap<>();
+
+    /** The position from which only a rebuild may reset it, while the condition holds. */
+    private String kept = "";
+
+    private BooleanSupplier keeps = () -> false;
+    private long refusesUntil;
+    private long furthest;
+    boolean mayResume;
     private String position = "";
     private long downUntil;
 
@@ -24,6 +43,30 @@ final class TallyTable implements Target<Tallies.Changed> {
         this.engine = engine;
         this.random = random;
         this.failures = random.nextBoolean() ? 0 : 0.03;
+        this.refusals = engine.random("projection refusals");
+        earlier.put(FeedOffset.START, Map.of());
+    }
+
+    String position() {
+        return position;
+    }
+
+    static @Nullable FeedOffset offsetIn(String position) {
+        return position.isEmpty() || position.contains("loading") ? null : FeedOffset.parse(position.split(" ", -1)[1]);
+    }
+
+    /** The most events that it has ever reflected. */
+    long furthest() {
+        return furthest;
+    }
+
+    boolean refuses() {
+        return !engine.isCalm() && engine.now() < refusesUntil;
+    }
+
+    void keep(String at, BooleanSupplier condition) {
+        kept = at;
+        keeps = condition;
     }
 
     private void mayFail() throws IOException {
@@ -51,18 +94,44 @@ final class TallyTable implements Target<Tallies.Changed> {
         if (!from.equals(position)) {
             throw new IOException("The position has moved.");
         }
-        engine.trace("a projection goes from '" + from + "' to '" + to + "'");
-        position = to;
-        if (resets) {
-            tallies.clear();
+        if (!items.isEmpty() && items.get(0) instanceof Feed.Event<?>) {
+            if (refusals.chance(failures / 5)) {
+                refusesUntil = engine.now() + refusals.around(8 * FaultProfile.SECOND);
+            }
+            if (refuses()) {
+                throw new IOException("A constraint is violated.");
+            }
         }
-        engine.checked(() -> items.forEach(this::apply));
+        engine.trace("a projection goes from '" + from + "' to '" + to + "'");
+        engine.checked(() -> commit(to, resets, items));
         mayFail();
+    }
+
+    private void commit(String to, boolean resets, List<Feed.Item<Tallies.Changed>> items) {
+        FeedOffset next = offsetIn(to);
+        if (resets) {
+            boolean rebuilds = !to.startsWith(position.split(" ", -1)[0] + " ");
+            if (!rebuilds && position.equals(kept) && keeps.getAsBoolean()) {
+                throw Invariant.TARGET_KEPT.violatedBy("A projection has erased " + this + " without a rebuild.");
+            }
+            tallies.clear();
+        } else if (items.isEmpty() && next != null && !next.equals(offsetIn(position))) {
+            Map<String, Tallies.Tally> had = earlier.get(next);
+            if (had == null || !mayResume) {
+                throw Invariant.EVENT_ONCE.violatedBy("A projection has moved " + this + " to '" + to + "'.");
+            }
+            tallies.clear();
+            tallies.putAll(had);
+        }
+        position = to;
+        furthest = Math.max(furthest, next == null ? 0 : next.count());
+        items.forEach(this::apply);
     }
 
     private void apply(Feed.Item<Tallies.Changed> item) {
         if (item instanceof Feed.Event<Tallies.Changed> event) {
             replace(event.key(), event.value().before(), event.value().after(), item);
+            earlier.put(FeedOffset.parse(event.offset()), Map.copyOf(tallies));
         } else if (item instanceof Feed.State<?> state) {
             Map<String, Tallies.Tally> values =
                     state.value() instanceof Tallies.Tally one ? Map.of(state.key(), one) : Tallies.in(state.value());

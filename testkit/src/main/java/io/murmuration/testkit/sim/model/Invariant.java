@@ -97,6 +97,7 @@ public enum Invariant {
 
     CATCH_UP_WASTE("Without loss, a replica is sent at most 1.5 times the bytes that it lacks."),
     EVENT_ONCE("A projection gets the state and then each later event exactly once, in order, or is told of the gap."),
+    TARGET_KEPT("Only a rebuild erases a target that has events of another history, or that refuses events."),
     LAW("Every state satisfies the predicates passed to always(), and no assertion of a handler fails."),
     LIVENESS("After the faults end, a leader is elected, every call completes, and all replicas converge (§5.6).");
 

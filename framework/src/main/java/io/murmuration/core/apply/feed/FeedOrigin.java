@@ -1,0 +1,34 @@
+package io.murmuration.core.apply.feed;
+
+import io.murmuration.core.apply.rows.RowInput;
+import io.murmuration.core.apply.rows.RowOutput;
+import java.util.List;
+
+/**
+ * What precedes the retained events of a feed.
+ *
+ * @param first the offset before the oldest
+ * @param featureLevel that of the group; 0 if a member with 0.4.0 has answered
+ */
+public record FeedOrigin(FeedOffset first, int featureLevel, FeedHistory history) {
+    /** Asks for an offset that no feed has, so that members of every release answer. Later ones add a row. */
+    public static final FeedQuery.ReadEvents QUERY = new FeedQuery.ReadEvents(new FeedOffset(Long.MAX_VALUE, 0), 0);
+
+    public static FeedOrigin of(FeedQuery.Events answer) {
+        if (answer.rows().isEmpty()) {
+            return new FeedOrigin(answer.after(), 0, FeedHistory.NONE);
+        }
+        RowInput in = new RowInput(answer.rows().get(0));
+        return new FeedOrigin(answer.after(), (int) in.number(), FeedHistory.read(in));
+    }
+
+    FeedQuery.Events answer(long end) {
+        byte[] row = history.writeTo(new RowOutput().number(featureLevel)).finish();
+        return new FeedQuery.Events(FeedQuery.Presence.LOST, first, end, List.of(row));
+    }
+
+    /** Whether events after an offset are gone. */
+    public boolean hasDropped(FeedOffset after) {
+        return after.count() >= 0 && after.count() < first.count();
+    }
+}

@@ -1,0 +1,541 @@
+package io.murmuration.actor.feed;
+
+import static io.murmuration.core.apply.feed.FeedOffset.NEWEST;
+import static io.murmuration.core.apply.feed.FeedOffset.OLDEST;
+import static io.murmuration.core.apply.feed.FeedOffset.START;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.Feed;
+import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.core.apply.feed.FeedQuery;
+import io.murmuration.core.apply.feed.FeedQuery.Presence;
+import io.murmuration.core.apply.feed.Projections;
+import io.murmuration.core.model.FeatureLevel;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A current projection has every event, and no target is erased unless it can be refilled or an operator asks. */
+final class ProjectionRulesTest {
+    private static final FeedOffset STATE = null;
+    private static final int TICKS = 40;
+    private static final String REBUILD = "\"murmuration projections rebuild p --confirm bank\"";
+    private static final String RESUME = "\"murmuration projections resume p --confirm bank\"";
+    private static final String ACCEPT_GAP = "\"murmuration projections resume p --confirm bank --accept-gap\"";
+
+    private ScriptedShard shard = new ScriptedShard(FeatureLevel.LATEST);
+    private Letters target = new Letters();
+    private FeedOffset start;
+    private boolean resets = true;
+
+    private static final class Letters implements Target<String> {
+        String letters = "";
+        String position = "";
+        String outage;
+        Predicate<Feed.Item<?>> refuses = item -> false;
+        boolean knowsOfEarlierWrites;
+
+        @Override
+        public String open() throws IOException {
+            if (outage != null) {
+                throw new IOException(outage);
+            }
+            return position;
+        }
+
+        @Override
+        public void expectEarlierWrites() {
+            knowsOfEarlierWrites = true;
+        }
+
+        @Override
+        public void write(String from, String to, boolean resets, List<Feed.Item<String>> items) throws IOException {
+            if (!open().equals(from) || items.stream().anyMatch(refuses)) {
+                throw new IOException("a constraint is violated");
+            }
+            position = to;
+            letters = resets ? "" : letters;
+            for (Feed.Item<String> item : items) {
+                letters += item instanceof Feed.Event<?> event
+                        ? event.value()
+                        : item instanceof Feed.State<?> state ? state.value() : "";
+            }
+        }
+    }
+
+    private void begin(FeedOffset at, String letters) {
+        start = at;
+        runOn(shard);
+        publish(letters);
+    }
+
+    private void runOn(ScriptedShard next) {
+        shard = next;
+        shard.start("n1", start, resets, target);
+        shard.run(TICKS);
+    }
+
+    private void publish(String letters) {
+        shard.publish(letters);
+        shard.run(TICKS);
+    }
+
+    /** Restores a backup after the target has got more. */
+    private void undo(String letters) {
+        ScriptedShard restored = shard.restored();
+        publish(letters);
+        runOn(restored);
+    }
+
+    private void overtake(String letters) {
+        shard.crash();
+        shard.publish(letters);
+        shard.dropEvents();
+        runOn(shard);
+    }
+
+    private void request(CompletableFuture<Void> request) {
+        shard.run(TICKS);
+        assertThat(request).isDone();
+        request.join();
+    }
+
+    private void rebuild() {
+        request(shard.admin().change(Projections.Change.REBUILD, "p", 0));
+    }
+
+    private void resume(boolean acceptsGap) {
+        request(shard.admin().resume("p", 0, acceptsGap));
+    }
+
+    private void assertCurrent(String letters) {
+        assertThat(shard.isCurrent()).as("%s", shard.record()).isTrue();
+        assertThat(target.letters).isEqualTo(letters);
+    }
+
+    private void assertStopped(String letters, String... commands) {
+        assertThat(target.letters).isEqualTo(letters);
+        assertThat(Stream.of(REBUILD, RESUME, ACCEPT_GAP).filter(shard.record().failure()::contains))
+                .as("%s", shard.record())
+                .containsExactly(commands);
+    }
+
+    private void atBothLevels(Runnable script) {
+        for (int level : List.of(FeatureLevel.CHECKED_REPLAY, FeatureLevel.LATEST)) {
+            shard = new ScriptedShard(level);
+            target = new Letters();
+            script.run();
+        }
+    }
+
+    @Test
+    void undoneEventsOutlastTheRetention() {
+        atBothLevels(() -> {
+            begin(STATE, "ab");
+            undo("X");
+            assertStopped("abX", REBUILD, RESUME);
+            overtake("cde");
+            assertStopped("abX", REBUILD, ACCEPT_GAP);
+            rebuild();
+            assertCurrent("abcde");
+        });
+    }
+
+    @Test
+    void undoneEventsAreKeptIfTheFeedTurnsOverBeforeTheProjectionStarts() {
+        atBothLevels(() -> {
+            begin(STATE, "ab");
+            ScriptedShard restored = shard.restored();
+            publish("X");
+            restored.publish("cde");
+            restored.dropEvents();
+            restored.publish("f");
+            runOn(restored);
+            assertStopped("abX", REBUILD, ACCEPT_GAP);
+            assertThatThrownBy(() -> resume(false)).hasMessageContaining(ACCEPT_GAP);
+            resume(true);
+            assertCurrent("abXf");
+        });
+    }
+
+    @Test
+    void anOffsetNamesItsHistoryAfterItsEventIsGone() {
+        shard.publish("a");
+        FeedOffset shared = shard.feed.end();
+        ScriptedShard restored = shard.restored();
+        ScriptedShard sibling = shard.restored();
+        ScriptedShard unrelated = new ScriptedShard(FeatureLevel.LATEST);
+        Stream.of(shard, restored, sibling, unrelated).forEach(each -> each.publish("b"));
+        FeedOffset own = restored.feed.end();
+        restored.publish("cd");
+        restored.dropEvents();
+
+        assertThat(Stream.of(START, shared, own, shard.feed.end(), sibling.feed.end(), unrelated.feed.end()))
+                .map(offset ->
+                        restored.feed.read(new FeedQuery.ReadEvents(offset, 0)).presence())
+                .containsExactly(
+                        Presence.TRIMMED,
+                        Presence.TRIMMED,
+                        Presence.TRIMMED,
+                        Presence.LOST,
+                        Presence.LOST,
+                        Presence.LOST);
+    }
+
+    @Test
+    void aRestoredProjectionIsCurrentOnlyAfterItHasSeenItsTarget() {
+        begin(STATE, "ab");
+        ScriptedShard restored = shard.restored();
+        assertThat(restored.isCurrent()).isFalse();
+        runOn(restored);
+        assertCurrent("ab");
+    }
+
+    @Test
+    void resumingDeliversTheEventsSinceEachRestoreOfOneBackup() {
+        atBothLevels(() -> {
+            begin(START, "ab");
+            shard.dropEvents();
+            publish("c");
+            ScriptedShard again = shard.restored();
+            undo("XY");
+            publish("d");
+            assertStopped("abcXY", RESUME);
+            resume(false);
+            assertCurrent("abcXYd");
+            runOn(again);
+            publish("ef");
+            resume(false);
+            assertCurrent("abcXYdef");
+        });
+    }
+
+    @Test
+    void resumingReachesBackOverSeveralRestoresAndALaggingReport() {
+        begin(START, "a");
+        shard.publish("b");
+        ScriptedShard first = shard.restored();
+        publish("X");
+        first.publish("cd");
+        runOn(first.restored());
+        resume(false);
+        assertCurrent("abXcd");
+    }
+
+    @Test
+    void aLaterBackupDoesNotRepeatWhatTheTargetHasKept() {
+        for (String between : List.of("", "Y")) {
+            shard = new ScriptedShard(FeatureLevel.LATEST);
+            target = new Letters();
+            begin(START, "a");
+            ScriptedShard earlier = shard.restored();
+            publish("bc");
+            ScriptedShard later = shard.restored();
+            runOn(earlier);
+            resume(false);
+            publish(between);
+            runOn(later);
+            publish("d");
+            resume(false);
+            assertCurrent("abc" + between + "d");
+        }
+    }
+
+    @Test
+    void returningFromTwoImportsRepeatsNoEvent() {
+        begin(START, "ab");
+        ScriptedShard original = shard.restored();
+        for (String letters : List.of("X", "")) {
+            runOn(ScriptedShard.imported(""));
+            resume(false);
+            publish(letters);
+        }
+        runOn(original);
+        resume(false);
+        publish("c");
+        assertCurrent("abXc");
+    }
+
+    @Test
+    void anIdleProjectionNoticesTheWritesOfAPredecessor() {
+        begin(START, "a");
+        ScriptedShard predecessor = shard;
+        runOn(shard.restored());
+        predecessor.publish("X");
+        predecessor.run(TICKS);
+        shard.run(TICKS);
+        assertStopped("aX", REBUILD, RESUME);
+    }
+
+    @Test
+    void deletingTheOffsetOfAStoppedShardErasesNothing() {
+        begin(STATE, "a");
+        undo("X");
+        target.position = "";
+        shard.run(TICKS);
+        assertStopped("aX", REBUILD, ACCEPT_GAP);
+        rebuild();
+        assertCurrent("a");
+    }
+
+    @Test
+    void aTargetThatWasRebuiltFromAnEarlierBackupMayLackEvents() {
+        begin(START, "a");
+        ScriptedShard earlier = shard.restored();
+        publish("b");
+        ScriptedShard later = shard.restored();
+        runOn(earlier);
+        rebuild();
+        publish("XY");
+        runOn(later);
+        assertStopped("aXY", REBUILD, ACCEPT_GAP);
+        rebuild();
+        assertCurrent("ab");
+    }
+
+    @Test
+    void aRequestToResumeWaitsForTheProjectionButEndsWithARestore() {
+        begin(START, "a");
+        ScriptedShard first = shard.restored();
+        publish("X");
+        shard = first;
+        resume(false);
+        ScriptedShard second = shard.restored();
+        runOn(first);
+        publish("Y");
+        assertCurrent("aXY");
+        runOn(second);
+        assertStopped("aXY", REBUILD, RESUME);
+    }
+
+    @Test
+    void theStateOfAnotherServiceIsNeitherTrustedNorErased() {
+        begin(STATE, "");
+        ScriptedShard fresh = new ScriptedShard(FeatureLevel.LATEST);
+        fresh.state = "fresh";
+        for (ScriptedShard next : List.of(fresh, ScriptedShard.imported("trial"), ScriptedShard.imported("real"))) {
+            String before = target.letters;
+            runOn(next);
+            assertStopped(before, REBUILD, ACCEPT_GAP);
+            rebuild();
+            assertCurrent(next.state);
+        }
+    }
+
+    @Test
+    void anOwnerThatDiesAfterItsFirstWriteRaisesNoAlarm() {
+        shard.state = "a";
+        shard.start("n1", STATE, true, target);
+        while (target.position.isEmpty()) {
+            shard.run(1);
+        }
+        assertThat(shard.isCurrent()).isFalse();
+        shard.crash();
+        runOn(shard);
+        assertCurrent("a");
+    }
+
+    @Test
+    void theEventsOfAnImportedServiceAreAddedToTheTarget() {
+        target.letters = "old";
+        shard = ScriptedShard.imported("trial");
+        begin(START, "X");
+        runOn(ScriptedShard.imported("real"));
+        publish("ab");
+        resume(false);
+        assertCurrent("oldXab");
+    }
+
+    @Test
+    void aTargetOfAnotherNumberOfShardsNeedsANewName() {
+        shard.shards = 3;
+        begin(STATE, "a");
+        runOn(ScriptedShard.imported("b"));
+        assertThat(shard.record().failure()).contains("new name");
+        assertThatThrownBy(this::rebuild).hasMessageContaining("new name");
+        assertThatThrownBy(() -> resume(true)).hasMessageContaining("new name");
+        assertStopped("a");
+    }
+
+    @Test
+    void positionsKeepTheirReleasedFormWhileARollbackIsPossible() {
+        shard = new ScriptedShard(FeatureLevel.CHECKED_REPLAY);
+        begin(START, "a");
+        undo("X");
+        resume(false);
+        assertThat(target.position).isEqualTo("0 " + shard.feed.end());
+    }
+
+    @Test
+    void anOvertakenProjectionRefillsItsTargetAfterAnOutageOrARestore() {
+        atBothLevels(() -> {
+            begin(STATE, "a");
+            target.outage = "down";
+            publish("b");
+            target.outage = null;
+            overtake("c");
+            assertCurrent("abc");
+            shard.publish("d");
+            shard.dropEvents();
+            runOn(shard.restored());
+            assertCurrent("abcd");
+        });
+    }
+
+    @Test
+    void aTargetThatHasRefusedAnEventIsNotReset() {
+        begin(STATE, "a");
+        target.refuses = Feed.Event.class::isInstance;
+        publish("b");
+        overtake("c");
+        assertStopped("a", REBUILD, ACCEPT_GAP);
+        assertThat(shard.record().failure()).contains("a constraint is violated");
+    }
+
+    @Test
+    void theResetFollowsOnceTheTargetTakesTheRefusedEvent() {
+        begin(STATE, "a");
+        target.refuses = Feed.Event.class::isInstance;
+        publish("b");
+        shard.start("n2", STATE, true, target);
+        shard.publish("c");
+        shard.dropEvents();
+        shard.run(TICKS);
+        target.refuses = item -> false;
+        shard.run(TICKS);
+        assertCurrent("abc");
+    }
+
+    @Test
+    void aRefusalInTheFirstPageRollsTheAutomaticResetBack() {
+        begin(STATE, "a");
+        target.refuses = Feed.StateEnd.class::isInstance;
+        overtake("b");
+        assertThat(target.letters).isEqualTo("a");
+        target.refuses = item -> false;
+        shard.run(TICKS);
+        assertCurrent("ab");
+    }
+
+    @Test
+    void theNewestEventIsThatOfTheStartOrRebuildWhileTheTargetIsDown() {
+        shard.publish("a");
+        target.outage = "down";
+        begin(NEWEST, "bc");
+        assertThat(shard.record().count()).isEqualTo(1);
+        shard.crash();
+        target.outage = null;
+        runOn(shard);
+        assertCurrent("bc");
+
+        target.outage = "down";
+        rebuild();
+        publish("d");
+        target.outage = null;
+        publish("e");
+        assertCurrent("de");
+    }
+
+    @Test
+    void eventsThatAreDroppedAfterTheStartAreAGap() {
+        target.outage = "down";
+        begin(OLDEST, "a");
+        target.outage = null;
+        overtake("b");
+        publish("c");
+        assertStopped("", ACCEPT_GAP);
+        resume(true);
+        assertCurrent("c");
+    }
+
+    @Test
+    void aFirstStartKeepsWhatItCannotRefill() {
+        target.letters = "old";
+        shard.publish("a");
+        shard.dropEvents();
+        shard.publish("b");
+        begin(OLDEST, "c");
+        assertCurrent("oldbc");
+        assertThat(shard.record().notes().loadsState()).isFalse();
+    }
+
+    @Test
+    void aTargetWithoutItsOffsetIsErasedOnlyIfItCanBeRefilled() {
+        begin(OLDEST, "a");
+        assertThat(target.knowsOfEarlierWrites).isFalse();
+        target.position = "";
+        publish("b");
+        assertCurrent("ab");
+        assertThat(target.knowsOfEarlierWrites).isTrue();
+
+        rebuild();
+        shard.dropEvents();
+        publish("c");
+        target.position = "";
+        publish("d");
+        assertStopped("abc", ACCEPT_GAP);
+        resume(true);
+        assertCurrent("abcd");
+    }
+
+    @Test
+    void aTargetWithoutOffsetAndResetGetsNoEventTwice() {
+        resets = false;
+        begin(START, "a");
+        target.position = "";
+        publish("b");
+        assertStopped("a", ACCEPT_GAP);
+    }
+
+    @Test
+    void resumingEndsARebuildThatHasBecomeImpossible() {
+        begin(START, "a");
+        shard.crash();
+        rebuild();
+        shard.dropEvents();
+        begin(START, "b");
+        assertStopped("a", ACCEPT_GAP);
+        resume(true);
+        assertCurrent("ab");
+    }
+
+    @Test
+    void theFirstErrorOutlastsLaterOnesAndTakeovers() {
+        begin(START, "a");
+        shard.start("n2", START, true, target);
+        target.outage = "the disk is full";
+        publish("b");
+        target.outage = "the pool has timed out";
+        shard.run(2 * TICKS);
+        assertThat(shard.record().failure()).containsOnlyOnce("disk is full").containsOnlyOnce("timed out");
+    }
+
+    @Test
+    void anIdleProjectionSeldomWakesItsShardAndStillFailsOver() {
+        begin(START, "a");
+        shard.start("n2", START, true, target);
+        shard.run(TICKS);
+        shard.linearizableReads = 0;
+        shard.run(60);
+        assertThat(shard.linearizableReads).isEqualTo(4);
+
+        shard.publish("b");
+        shard.run(TICKS);
+        assertThat(shard.record().node()).isEqualTo("n1");
+        shard.crash();
+        shard.publish("c");
+        shard.run(12);
+        assertCurrent("abc");
+
+        shard.start("client", START, true, target);
+        shard.run(TICKS);
+        shard.crash();
+        shard.publish("d");
+        shard.run(22);
+        assertCurrent("abcd");
+    }
+}

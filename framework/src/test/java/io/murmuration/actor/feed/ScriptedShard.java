@@ -1,0 +1,224 @@
+package io.murmuration.actor.feed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.murmuration.NotAppliedException;
+import io.murmuration.core.apply.entities.EntityStore;
+import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.feed.FeedLoader;
+import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.core.apply.feed.FeedOrigin;
+import io.murmuration.core.apply.feed.FeedQuery;
+import io.murmuration.core.apply.feed.FeedRows;
+import io.murmuration.core.apply.feed.FeedTable;
+import io.murmuration.core.apply.feed.ProjectionRecord;
+import io.murmuration.core.apply.feed.StateScan;
+import io.murmuration.core.model.Blocks;
+import io.murmuration.core.model.ClientRpc.Reply;
+import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.Encoded;
+import io.murmuration.core.model.EncodedState;
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.Meta;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.FeedAccess;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.slf4j.helpers.NOPLogger;
+
+/** A group with a real feed and real runners, in one thread. An event is a letter, and the state is all of them. */
+final class ScriptedShard {
+    record Unused() implements Command<Void> {}
+
+    private static final long RETENTION_MILLIS = 10_000;
+    private static final MachineOptions OPTIONS = StateMachine.startingFrom("")
+            .on(Unused.class, (state, command, meta) -> Applied.of(state))
+            .publishing(Unused.class, Duration.ofMillis(RETENTION_MILLIS), 1 << 20)
+            .covering(Unused.class)
+            .options();
+    private static final Codec CODEC = proxy(
+            Codec.class,
+            (method, given) -> new String(
+                    given[0] instanceof EncodedState state ? state.bytes().joined() : ((Encoded) given[0]).bytes(),
+                    UTF_8));
+
+    final FeedRows feed;
+    final List<ProjectionRunner<?>> runners = new ArrayList<>();
+    String state = "";
+    int shards = 1;
+    int linearizableReads;
+
+    private final UUID id = UUID.randomUUID();
+    private final EntityStore store = new EntityStore(RowTable.empty(CODEC));
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final List<Runnable> waits = new ArrayList<>();
+    private final Map<String, StateScan> scans = new HashMap<>();
+    private final int level;
+    private long index;
+    private long millis;
+
+    ScriptedShard(int level) {
+        this.level = level;
+        this.feed = new FeedRows(new FeedTable(store), OPTIONS.publishing());
+    }
+
+    static ScriptedShard imported(String state) {
+        ScriptedShard file = new ScriptedShard(FeatureLevel.LATEST);
+        file.state = state;
+        var unused = new FeedLoader(
+                new FeedOffset(0, file.id.getLeastSignificantBits()),
+                (key, value) -> file.store.apply(new RowTable.Edit(key, 0, value), 1));
+        return file.restored();
+    }
+
+    /** The group that a backup of this moment becomes. */
+    ScriptedShard restored() {
+        ScriptedShard next = new ScriptedShard(level);
+        next.store.replace(store.table());
+        next.state = state;
+        next.millis = millis;
+        next.index = index + 1_000;
+        next.feed.fork(id, next.index);
+        next.feed.restored();
+        return next;
+    }
+
+    void publish(String letters) {
+        state += letters;
+        for (byte letter : letters.getBytes(UTF_8)) {
+            Meta meta = new Meta(++index, 1, Instant.EPOCH, Duration.ofMillis(millis), id, 0, 0);
+            feed.publish("k", new Encoded(1, "", new byte[] {letter}), meta, level >= FeatureLevel.KEPT_WORK);
+        }
+    }
+
+    void dropEvents() {
+        millis += 2 * RETENTION_MILLIS;
+        feed.trim(++index, millis);
+    }
+
+    ProjectionRecord record() {
+        return feed.view("p", true, millis).projections().get(0).projection();
+    }
+
+    boolean isCurrent() {
+        return !record().isBehind(feed.end().count());
+    }
+
+    /** The node n1 leads, and the node "client" has no replica. */
+    void start(String node, FeedOffset start, boolean resets, Target<String> target) {
+        var spec = new ProjectionSpec<>(
+                "p",
+                new ClientFeed<>(access(node), String.class, CODEC),
+                UUID.randomUUID().toString(),
+                start,
+                resets,
+                shard -> target,
+                tasks::add,
+                1,
+                NOPLogger.NOP_LOGGER);
+        runners.add(new ProjectionRunner<>(spec, 0));
+    }
+
+    /** Kills the first runner, which must be the only one with a worker. */
+    void crash() {
+        runners.remove(0);
+        tasks.clear();
+        waits.clear();
+    }
+
+    void run(int ticks) {
+        for (int tick = 0; tick < ticks; tick++) {
+            tasks.addAll(waits);
+            waits.clear();
+            List.copyOf(runners).forEach(ProjectionRunner::tick);
+            drain();
+        }
+    }
+
+    void drain() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
+
+    ProjectionAdmin admin() {
+        return new ProjectionAdmin(access("n1"), Duration.ZERO);
+    }
+
+    private FeedAccess access(String node) {
+        return proxy(FeedAccess.class, (method, given) -> switch (method) {
+            case "group" -> "bank";
+            case "node" -> node;
+            case "shards" -> shards;
+            case "options" -> OPTIONS;
+            case "leads" -> node.equals("n1");
+            case "isStopped" -> false;
+            case "readFeed" -> {
+                linearizableReads++;
+                yield soon(() -> answer(given[1]));
+            }
+            case "peekFeed" -> node.equals("client") ? null : soon(() -> answer(given[1]));
+            case "awaitFeed" -> waitOneTick((FeedQuery.ReadEvents) given[1]);
+            case "changeProjection" -> soon(() -> change((String) given[1]));
+            case "later" -> given[0].equals(0L) && tasks.add((Runnable) given[1]);
+            default -> throw new UnsupportedOperationException(method);
+        });
+    }
+
+    private CompletableFuture<Object> soon(Supplier<Object> result) {
+        return CompletableFuture.supplyAsync(result, tasks::add);
+    }
+
+    private CompletableFuture<Object> waitOneTick(FeedQuery.ReadEvents query) {
+        CompletableFuture<Object> page = new CompletableFuture<>();
+        waits.add(() -> {
+            if (query.after().equals(feed.end())) {
+                page.completeExceptionally(new TimeoutException());
+            } else {
+                page.complete(feed.read(query));
+            }
+        });
+        return page;
+    }
+
+    private Object change(String text) {
+        if (feed.projections().apply(text, ++index, millis, millis) instanceof Reply.Declined declined) {
+            throw new NotAppliedException.Rejected(declined.reason(), index, null);
+        }
+        return null;
+    }
+
+    private Object answer(Object query) {
+        if (query instanceof FeedQuery.ReadEvents events) {
+            return events.equals(FeedOrigin.QUERY) ? feed.origin(level) : feed.read(events);
+        }
+        if (query instanceof FeedQuery.ReadState asked) {
+            EncodedState whole = new EncodedState(1, "", Blocks.of(state.getBytes(UTF_8)));
+            return scans.computeIfAbsent(asked.scan(), scan -> StateScan.of(whole, feed.end(), scan))
+                    .after(asked.token());
+        }
+        return feed.view("p", true, millis);
+    }
+
+    private static <T> T proxy(Class<T> type, BiFunction<String, Object[], Object> methods) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, given) -> methods.apply(method.getName(), given)));
+    }
+}
