@@ -213,10 +213,7 @@ final class BackupReader {
         ProjectionRecord projection = FeedLoader.projectionOf(row);
         if (projection != null) {
             return new Item.Projection(
-                    projection.name(),
-                    projection.count(),
-                    projection.rebuilds() == ProjectionRecord.Rebuilds.ALWAYS,
-                    projection.isRetired());
+                    projection.name(), projection.count(), projection.notes().loadsState(), projection.isRetired());
         }
         if (Incarnations.Reader.reads(row.key())) {
             Incarnations.Awaited awaited = requests.next(row.key(), new String(row.value(), UTF_8));

@@ -2,58 +2,97 @@ package io.murmuration.tool.data;
 
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedOffset;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.tool.cli.CommandException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Ends the feeds of shards that are replaced, because events and offsets belong to their shard. Not thread-safe. */
+/**
+ * Ends the feeds of shards that are replaced, because events and offsets belong to their shard. A feed that continues
+ * none begins at an offset of its own. Not thread-safe.
+ */
 final class FeedEnd {
     private final Set<String> retired = new TreeSet<>();
+    private final Set<String> lagging = new TreeSet<>();
 
-    /** By shard, the projection that is furthest behind among those that need every event. */
-    private final Map<Integer, Item.Projection> slowest = new HashMap<>();
+    /** By old shard. */
+    private final Map<Integer, List<Item.Projection>> projections = new HashMap<>();
 
     private boolean hadEvents;
+    private boolean resharded;
 
     /** Takes the items of the old feeds, in which projections come first, and returns false for any other. */
     boolean takes(int shard, Item item, boolean reshards) {
+        resharded = reshards;
         if (item instanceof Item.Projection projection) {
             if (reshards || projection.retired()) {
                 retired.add(projection.name());
             }
-            if (!projection.loadsState() && !projection.retired()) {
-                slowest.merge(shard, projection, (one, other) -> one.count() < other.count() ? one : other);
+            if (!projection.retired()) {
+                projections.computeIfAbsent(shard, any -> new ArrayList<>()).add(projection);
             }
             return true;
         }
         if (!reshards || !(item instanceof Item.FeedStart || item instanceof Item.Event)) {
             return false;
         }
-        Item.Projection behind = slowest.get(shard);
-        if (item instanceof Item.Event event
-                && behind != null
-                && behind.count() < event.offset().count()) {
-            throw CommandException.unusable("The projection " + behind.name() + " has not had all events of shard "
-                    + shard + ", and would miss them. Let it catch up, or forget it, and take the data again.");
+        FeedOffset offset = item instanceof Item.Event event ? event.offset() : ((Item.FeedStart) item).offset();
+        for (Item.Projection projection : projections.getOrDefault(shard, List.of())) {
+            if (projection.count() < offset.count()) {
+                lags(projection, shard);
+            }
         }
-        hadEvents = true;
+        hadEvents |= offset.count() > 0;
         return true;
     }
 
+    private void lags(Item.Projection projection, int shard) {
+        if (!projection.loadsState()) {
+            throw CommandException.unusable("The projection " + projection.name() + " has not had all events of shard "
+                    + shard + ", and would miss them. Let it catch up, or forget it, and take the data again.");
+        }
+        lagging.add(projection.name());
+    }
+
+    /**
+     * An offset in the target normally says all. But only its record shows that a projection has the state of a shard
+     * without events, or that a later resharding would lose its events.
+     */
+    private void keepRecords(NewShard shard) {
+        long end = shard.feed == null ? 0 : shard.feed.count();
+        projections.getOrDefault(shard.number, List.of()).stream()
+                .filter(each -> each.loadsState() ? end == 0 && each.count() == 0 : each.count() < end)
+                .filter(each -> !retired.contains(each.name()))
+                .map(each -> FeedLoader.reached(each.name(), each.count(), each.loadsState()))
+                .forEach(row -> shard.add(row.key(), row.value()));
+    }
+
     void addTo(NewShard shard, Consumer<String> warnings) {
+        // The time of a shard from plain files has not begun.
+        boolean beginsHistory = shard.feed == null && (resharded || shard.start.timeMillis() == 0);
         if (hadEvents) {
             // No consumer has this offset, and one that asks for the start learns that events are missing.
             shard.feed = new FeedLoader(new FeedOffset(1, shard.id.getLeastSignificantBits()), shard::add);
             warnings.accept("The feed restarts empty. Consumers must start from the state, or from the oldest event.");
+        } else if (beginsHistory && shard.start.featureLevel() >= FeatureLevel.KEPT_WORK) {
+            // A member with 0.4.0 would not take this for the start.
+            shard.feed = new FeedLoader(new FeedOffset(0, shard.id.getLeastSignificantBits()), shard::add);
+        } else {
+            keepRecords(shard);
         }
         for (String name : retired) {
             Row row = FeedLoader.retired(name);
             shard.add(row.key(), row.value());
             warnings.accept("The projection " + name + " will not run. Start it under a new name.");
         }
+        // A record from 0.4.0 does not tell the state from the oldest or newest event.
+        lagging.forEach(name -> warnings.accept("The projection " + name + " has not had all events. Unless it loads"
+                + " the state, let it catch up and take the data again, or it will miss them."));
     }
 }

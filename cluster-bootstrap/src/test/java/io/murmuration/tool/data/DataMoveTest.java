@@ -439,6 +439,14 @@ final class DataMoveTest extends DataFiles {
                         .isInstanceOf(CommandException.class)
                         .hasMessageContaining(why));
 
+        Path behind = Files.writeString(next(), text.replaceFirst(".*\"feed\".*", lagging + "$0"));
+        String moved = Files.readString(export(APPLICATION, importAs(APPLICATION, behind, layout(2))));
+        Path dropped = Files.writeString(
+                next(),
+                moved.replaceAll(".*\"event\".*\n", "").replace("\"0-0000000000000000", "\"1-0000000000000001"));
+        assertThatThrownBy(() -> importAs(APPLICATION, dropped, layout(3)))
+                .hasMessageContaining("sales has not had all events");
+
         Path caughtUp =
                 Files.writeString(next(), text.replaceFirst(".*\"feed\".*", lagging.replace("0}}", "1}}") + "$0"));
         for (AppliedState<?> shard : new FoldedService(APPLICATION, layout(3), new Random(2))
