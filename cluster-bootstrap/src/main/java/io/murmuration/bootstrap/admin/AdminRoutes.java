@@ -145,6 +145,7 @@ public final class AdminRoutes implements ManagementRouteProvider {
             case "feeds" -> get(request, feeds::get);
             case "feeds/*/rebuild" ->
                 start(request, body -> new Feeds(node).change(subject, Projections.Change.REBUILD, body));
+            case "feeds/*/resume" -> start(request, body -> new Feeds(node).resume(subject, body));
             case "feeds/*/forget" ->
                 start(request, body -> new Feeds(node).change(subject, Projections.Change.FORGET, body));
             case "stores" -> get(request, new DataRoutes(node)::names);

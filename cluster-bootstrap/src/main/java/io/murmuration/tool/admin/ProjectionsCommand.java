@@ -26,20 +26,26 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "projections",
         description = "Lists the feeds and the lag of their projections, and exits with 1 if one is failing."
-                + " Also rebuilds a projection, or forgets one that no longer runs.",
+                + " Also rebuilds or resumes a projection, or forgets one that no longer runs.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  murmuration projections --url http://10.0.0.1:7626",
-            "  murmuration projections rebuild sales --confirm shop --url URL"
+            "  murmuration projections rebuild sales --confirm shop --url URL",
+            "  murmuration projections resume history --confirm shop --url URL"
         })
 public final class ProjectionsCommand extends RemoteCommand {
     enum Action {
         LIST,
         REBUILD,
+        RESUME,
         FORGET
     }
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "list (default), rebuild or forget.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "ACTION",
+            description = "list (default), rebuild, resume or forget.")
     private Action action = Action.LIST;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "The projection.")
@@ -48,14 +54,17 @@ public final class ProjectionsCommand extends RemoteCommand {
     @Option(names = "--service", paramLabel = "NAME", description = "The sharded service, in place of --group.")
     private @Nullable String service;
 
-    @Option(names = "--shard", paramLabel = "N", description = "Rebuilds or forgets only this shard.")
+    @Option(names = "--shard", paramLabel = "N", description = "Changes only this shard.")
     private @Nullable Integer shard;
 
     @Option(
             names = "--confirm",
             paramLabel = "NAME",
-            description = "The name of the group or service. Required to rebuild.")
+            description = "The name of the group or service. Required to rebuild or resume.")
     private @Nullable String confirm;
+
+    @Option(names = "--accept-gap", description = "Resumes even if the target may then lack events.")
+    private boolean acceptGap;
 
     private record Found(NodeClient node, List<FeedList.Feed> feeds, ArrayNode json) {}
 
@@ -68,7 +77,10 @@ public final class ProjectionsCommand extends RemoteCommand {
     public Integer call() {
         if (action == Action.LIST ? projection != null || shard != null || confirm != null : projection == null) {
             throw CommandException.unusable(
-                    "Name a projection to rebuild or forget it. The list takes no name, --shard or --confirm.");
+                    "Name a projection to rebuild, resume or forget it. The list takes no name, --shard or --confirm.");
+        }
+        if (acceptGap && action != Action.RESUME) {
+            throw CommandException.unusable("--accept-gap applies only to resume. Remove it.");
         }
         checkService(service);
         Found found = firstAnswer(connection.open(), this::find);
@@ -145,13 +157,20 @@ public final class ProjectionsCommand extends RemoteCommand {
             throw CommandException.unusable("The node has several feeds. Choose one with --service or --group.");
         } else if (action == Action.REBUILD) {
             requireConfirmed(name, confirm, "This discards what " + projection + " has written, and writes it again.");
+        } else if (action == Action.RESUME) {
+            requireConfirmed(name, confirm, "The target of " + projection + " keeps any events that were undone.");
         }
         ObjectNode body = Output.object().put("projection", projection);
+        if (acceptGap) {
+            body.put("acceptGap", true);
+        }
         String path = "feeds/" + name + "/" + action.name().toLowerCase(Locale.ROOT);
         change(found.node(), path, shard == null ? body : body.put("shard", shard), ProjectionChanged.class);
         output.line(
                 "%s the projection %s of %s.",
-                action == Action.REBUILD ? "Rebuilding" : "Forgot", String.valueOf(projection), name);
+                action == Action.REBUILD ? "Rebuilding" : action == Action.RESUME ? "Resuming" : "Forgot",
+                String.valueOf(projection),
+                name);
         return 0;
     }
 }
