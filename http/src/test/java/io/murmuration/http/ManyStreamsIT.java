@@ -2,6 +2,7 @@ package io.murmuration.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.sharding.Sharding;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,10 @@ final class ManyStreamsIT {
                     .isZero();
         } finally {
             threads.shutdownNow();
+            Sharding.get(TestNode.NODE.system())
+                    .stop("crowded")
+                    .toCompletableFuture()
+                    .join();
             for (EventReader each : unread) {
                 each.close();
             }
