@@ -7,11 +7,13 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -194,6 +196,12 @@ public final class ValueJson {
                 .filter(BeanPropertyDefinition::couldSerialize)
                 .forEach(field -> fields.put(field.getName(), field.getPrimaryType()));
         return fields;
+    }
+
+    /** A context in which to look up how a type is read. */
+    public DeserializationContext newContext() {
+        return ((DefaultDeserializationContext) current.getDeserializationContext())
+                .createDummyInstance(current.getDeserializationConfig());
     }
 
     private Form formOf(Class<?> type) {

@@ -11,13 +11,23 @@ import java.util.function.UnaryOperator;
 /** A line of an input file cannot be used. Its reader adds the file and the line to the message. */
 final class BadField extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private static final int CHARS_MAX = 500;
+    private static final int CHARS_MAX = 800;
     private final String field;
 
     /** {@code field} is empty if the whole line is at fault. */
     BadField(String field, String sentence) {
         super(shortened(sentence), null, false, false);
         this.field = shortened(field);
+    }
+
+    /** Adds an expression that gives a usable value. {@code %s} stands for the column, or for a part of it. */
+    static BadField withSql(String field, String sentence, String sql) {
+        boolean isPart = field.contains(".") || field.contains("[");
+        String value = isPart ? "x" : field.matches("[a-z_][a-z0-9_]*") ? field : '"' + field + '"';
+        return new BadField(
+                field,
+                sentence + " In PostgreSQL, select " + sql.replace("%s", value)
+                        + (isPart ? " for each such part x." : " as " + value + "."));
     }
 
     private static String shortened(String text) {

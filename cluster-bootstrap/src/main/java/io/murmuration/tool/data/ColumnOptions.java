@@ -12,6 +12,13 @@ import picocli.CommandLine.Option;
 
 /** The options that say how the columns of a plain file become entities and rows. See {@link FileOptions}. */
 final class ColumnOptions {
+    /** How a file escapes its values. Text is the default format of PostgreSQL's COPY. */
+    enum Format {
+        CSV,
+        TEXT,
+        JSON
+    }
+
     @Option(
             names = "--key",
             split = ",",
@@ -40,6 +47,27 @@ final class ColumnOptions {
             paramLabel = "[NAME:]FIELD",
             description = "Fields that have the initial entity's value where the file has none.")
     List<String> initial = new ArrayList<>();
+
+    @Option(
+            names = "--nullable",
+            split = ",",
+            paramLabel = "[NAME:]FIELD",
+            description = "Fields that are null where the file has no value.")
+    List<String> nullable = new ArrayList<>();
+
+    @Option(
+            names = "--format",
+            split = ",",
+            paramLabel = "[NAME:]FORMAT",
+            description = "One of csv, json, and text for the default format of PostgreSQL's COPY."
+                    + " The first two are usually detected.")
+    List<String> formats = new ArrayList<>();
+
+    @Option(
+            names = "--null",
+            paramLabel = "[NAME:]TEXT",
+            description = "The cell that stands for a missing value. Default: that of PostgreSQL's COPY.")
+    List<String> nulls = new ArrayList<>();
 
     @Option(
             names = "--encoding",

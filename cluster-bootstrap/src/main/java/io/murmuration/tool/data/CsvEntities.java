@@ -1,19 +1,17 @@
 package io.murmuration.tool.data;
 
-import com.fasterxml.jackson.databind.JavaType;
 import io.murmuration.codec.json.CellText;
 import io.murmuration.core.model.Codec;
 import io.murmuration.tool.cli.CommandException;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.commons.csv.CSVException;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
@@ -22,9 +20,14 @@ import org.apache.commons.csv.QuoteMode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads CSV with a header and one entity a record. It finds the separator and the header by the names of the fields.
+ * Reads CSV or the text format of PostgreSQL's COPY, with a header and one entity or row a record. It finds the
+ * separator and the header by the names of the fields.
  */
 final class CsvEntities {
+    static final String COPY = "In PostgreSQL, use: \\copy (QUERY) to 'FILE' with (format csv, header).";
+
+    private static final Pattern FOOTER = Pattern.compile("\\(\\d+ rows?\\)");
+    private static final Set<String> USUAL_NULLS = Set.of("NULL", "null", "(null)", "<null>", "<NULL>", "[NULL]");
     private static final int TITLE_LINES_MAX = 20;
     private static final String SEPARATORS = ",;\t|";
 
@@ -32,15 +35,12 @@ final class CsvEntities {
     private static final CSVFormat FORMAT =
             CSVFormat.RFC4180.builder().setQuoteMode(QuoteMode.ALL_NON_NULL).get();
 
-    private static final CSVFormat ARRAY = CSVFormat.RFC4180
-            .builder()
-            .setEscape('\\')
-            .setNullString("NULL")
-            .setQuoteMode(QuoteMode.ALL_NON_NULL)
-            .get();
-
     /** {@code end} is the number of characters up to the end of its line. */
-    private record Header(CSVFormat format, List<String> names, int line, int end) {}
+    private record Header(CSVFormat format, List<String> names, int line, int end) {
+        char separator() {
+            return format.getDelimiterString().charAt(0);
+        }
+    }
 
     private CsvEntities() {}
 
@@ -48,17 +48,28 @@ final class CsvEntities {
     static void read(InputText in, EntityColumns columns, Item.Sink sink, long origin) throws IOException {
         Header header = headerOf(in, columns);
         long line = header.line();
-        if (in.skip(header.end()) != header.end()) {
-            throw new EOFException(in.file + " was truncated.");
+        FileOptions options = columns.options;
+        boolean isText = options.format == ColumnOptions.Format.TEXT;
+        if (options.format == null && header.separator() == '\t') {
+            options.warn(
+                    "It was read as CSV, with its rules for quotes and empty cells. " + options.whichFormat("csv"));
         }
-        try (CSVParser parser = header.format().parse(in)) {
+        in.skipFully(header.end());
+        try (CSVParser parser = header.format()
+                .builder()
+                .setNullString(options.nullMarker)
+                .get()
+                .parse(in)) {
             columns.check(header.names());
-            line++;
-            for (Iterator<CSVRecord> records = parser.iterator();
-                    hasNext(records);
-                    line = header.line() + parser.getCurrentLineNumber() + 1) {
+            Iterator<CSVRecord> records = parser.iterator();
+            while (true) {
+                line = isText ? line + 1 : header.line() + parser.getCurrentLineNumber() + 1;
                 in.beginRecord();
-                Line cells = new Line(header, records.next());
+                List<@Nullable String> record = isText ? nextOfText(in, header, options) : next(records);
+                if (record == null) {
+                    return;
+                }
+                Line cells = new Line(header, record, options);
                 if (cells.check(in)) {
                     sink.accept(Item.NO_SHARD, columns.entityOf(header.names(), cells), origin + line);
                 }
@@ -68,13 +79,28 @@ final class CsvEntities {
         }
     }
 
-    private static boolean hasNext(Iterator<CSVRecord> records) {
+    private static @Nullable List<@Nullable String> nextOfText(InputText in, Header header, FileOptions options)
+            throws IOException {
+        String line = in.readLine();
+        return line == null
+                ? null
+                : PostgresText.cellsOf(
+                        line.endsWith("\r") ? line.substring(0, line.length() - 1) : line,
+                        header.separator(),
+                        Objects.requireNonNullElse(options.nullMarker, PostgresText.NULL_MARKER));
+    }
+
+    private static @Nullable List<@Nullable String> next(Iterator<CSVRecord> records) {
         try {
-            return records.hasNext();
+            return records.hasNext()
+                    ? new ArrayList<@Nullable String>(records.next().toList())
+                    : null;
         } catch (UncheckedIOException failure) {
             if (failure.getCause() instanceof CSVException) {
                 throw new BadField(
-                        "", "A quote is not closed, or text follows it. Write a quote inside a quoted value twice.");
+                        "",
+                        "A quote is not closed, or text follows it. Write a quote inside a quoted value twice. "
+                                + COPY);
             }
             throw failure;
         }
@@ -100,9 +126,8 @@ final class CsvEntities {
             }
         }
         if (best == null) {
-            throw CommandException.unusable(in.file
-                    + " has no header that names its columns. In PostgreSQL, use \\copy with (FORMAT csv, HEADER). "
-                    + columns.expected());
+            throw CommandException.unusable(
+                    in.file + " has no header that names its columns. " + COPY + " " + columns.expected());
         }
         return best;
     }
@@ -119,7 +144,8 @@ final class CsvEntities {
         }
     }
 
-    private record Line(Header header, CSVRecord cells) implements EntityColumns.Line {
+    private record Line(Header header, List<@Nullable String> cells, FileOptions options)
+            implements EntityColumns.Line {
         /** Returns false for an empty record. */
         boolean check(InputText in) {
             List<String> names = header.names();
@@ -134,21 +160,47 @@ final class CsvEntities {
                 if (name.isEmpty() && !text.isBlank()) {
                     throw new BadField(
                             Integer.toString(column + 1),
-                            "The header has no name for this column. Quote a value that has the separator.");
-                } else if (text.equals("\\N")) {
-                    throw new BadField(
-                            name, "\\N may stand for NULL. Write the file as CSV, with an empty cell instead.");
+                            "The header has no name for this column. Quote a value that has the separator. " + COPY);
                 }
+                requireUnambiguous(name, text);
             }
             for (int column = cells.size(); any && column < names.size(); column++) {
                 if (!names.get(column).isEmpty()) {
-                    throw new BadField(names.get(column), "The line ends before this column.");
+                    throw new BadField(names.get(column), "The line ends before this column. " + COPY);
                 }
             }
-            if (any && repeatsHeader) {
-                throw new BadField("", "It repeats the header. Remove it.");
+            if (any && repeatsHeader && options.format == null) {
+                throw new BadField(
+                        "",
+                        "It repeats the header. Remove it, or if it is data, pass " + options.advice("--format", "csv")
+                                + ".");
+            } else if (cells.size() == 1 && FOOTER.matcher(text(0)).matches()) {
+                throw new BadField("", "It is the footer of psql. " + COPY);
+            } else if (!any && cells.size() == names.size()) {
+                options.warn("Lines in which every column is empty or NULL were left out, because they have no key.");
             }
             return any;
+        }
+
+        private void requireUnambiguous(String name, String text) {
+            if (options.nullMarker == null && USUAL_NULLS.contains(text)) {
+                options.warn("The column " + name + " has the text " + text
+                        + ". If that stands for a missing value, pass " + options.advice("--null", text) + ".");
+            } else if (options.nullMarker == null
+                    && options.format != ColumnOptions.Format.TEXT
+                    && text.equals(PostgresText.NULL_MARKER)) {
+                throw new BadField(
+                        name,
+                        "\\N may stand for NULL. If \\copy has written it without (format csv), pass "
+                                + options.advice("--format", "text") + ". In CSV, pass "
+                                + options.advice("--null", text) + ", or " + options.advice("--null", "")
+                                + " if it is text.");
+            } else if (options.format == null && PostgresText.mayBeEscaped(text)) {
+                if (header.separator() == '\t' || header.names().size() == 1) {
+                    throw new BadField(name, "Its backslashes may be escapes. " + options.whichFormat("csv"));
+                }
+                options.warn("Its backslashes were kept as they are. " + options.whichFormat("csv"));
+            }
         }
 
         @Override
@@ -162,41 +214,29 @@ final class CsvEntities {
         }
 
         @Override
-        public @Nullable String json(int column, EntityFields.Field field) {
-            JavaType type = field.type();
-            String text = text(column);
-            if (type.hasRawClass(String.class)) {
-                return cells.get(column) == null && field.absent() != null ? null : JsonLines.quoted(text);
-            }
-            text = text.strip();
-            if (text.isEmpty()) {
-                return null;
-            } else if (header.format().getDelimiterString().equals(";") && CellText.mayHaveThousands(text)) {
+        public String json(int column, ValueField field) {
+            String name = header.names().get(column);
+            String text = field.isText() ? text(column) : text(column).strip();
+            if (cells.get(column) == null) {
+                // Most programs write an empty string like a missing value.
+                boolean isEmptyString = field.type.hasRawClass(String.class)
+                        && !field.mayBeMissing()
+                        && options.nullMarker == null
+                        && options.format != ColumnOptions.Format.TEXT;
+                return field.fromText(isEmptyString ? "" : null, name);
+            } else if (!field.isText()
+                    && options.format == null
+                    && header.separator() == ';'
+                    && CellText.mayHaveThousands(text)) {
                 // Spreadsheets choose this separator where a comma marks the decimals.
                 throw new BadField(
-                        header.names().get(column),
-                        "\"" + text + "\" has a point that may be a thousands separator. Remove it, or add a"
-                                + " zero to the decimals.");
-            } else if (text.startsWith("{") && (type.isCollectionLikeType() || type.isArrayType())) {
-                return arrayOf(text, header.names().get(column));
-            } else if (text.startsWith("{") || text.startsWith("[")) {
-                JsonLines.tree(header.names().get(column), text);
-                return text;
+                        name,
+                        "\"" + text
+                                + "\" has a point that may be a thousands separator. Remove it, or if it marks the decimals,"
+                                + " pass " + options.advice("--format", "csv") + ".");
             }
-            return JsonLines.quoted(text);
+            return field.fromText(
+                    text.isEmpty() && !(field.mayBeEmpty() && text(column).isEmpty()) ? null : text, name);
         }
-    }
-
-    /** Converts an array of PostgreSQL with one dimension. */
-    private static String arrayOf(String text, String column) {
-        if (text.equals("{}")) {
-            return "[]";
-        }
-        List<@Nullable String> elements = split(ARRAY, text.substring(1, Math.max(1, text.length() - 1)));
-        if (!text.endsWith("}") || text.startsWith("{{") || elements.isEmpty() || elements.contains(null)) {
-            throw new BadField(
-                    column, "It must be a JSON array, or an array of PostgreSQL with one dimension and no NULL.");
-        }
-        return elements.stream().map(String::valueOf).map(JsonLines::quoted).collect(Collectors.joining(",", "[", "]"));
     }
 }

@@ -30,9 +30,8 @@ final class EntityColumns {
         /** A string or a number as text. */
         String text(int column);
 
-        /** The JSON for a field, or null if the column has no value. */
-        @Nullable
-        String json(int column, EntityFields.Field field);
+        /** The JSON for a field. */
+        String json(int column, ValueField field);
     }
 
     /** The columns of the key, of a row's entity or -1, of the class or -1, and of each class's fields or -1. */
@@ -61,7 +60,7 @@ final class EntityColumns {
                         .toList();
         fieldNames = types.stream()
                 .flatMap(type -> type.all.stream())
-                .map(EntityFields.Field::name)
+                .map(field -> field.path)
                 .distinct()
                 .toList();
         key = new KeyColumn(rows == null ? KeyColumn.Role.ENTITY : KeyColumn.Role.ROW, kind, options);
@@ -136,7 +135,7 @@ final class EntityColumns {
         types.forEach(each -> fields.put(
                 each,
                 each.all.stream()
-                        .map(field -> normal.indexOf(ColumnOptions.normal(field.name())))
+                        .map(field -> normal.indexOf(ColumnOptions.normal(field.path)))
                         .toList()));
         return new Header(keyAt, ownerAt, type, fields);
     }
@@ -148,23 +147,11 @@ final class EntityColumns {
         List<String> values = new ArrayList<>();
         Map<String, String> named = new HashMap<>();
         for (int at = 0; at < columns.size(); at++) {
-            EntityFields.Field field = type.all.get(at);
+            ValueField field = type.all.get(at);
             int column = columns.get(at);
-            String name = column < 0 ? field.name() : names.get(column);
-            String json = column < 0 ? null : line.json(column, field);
-            if (json == null && field.absent() == null) {
-                throw new BadField(
-                        name,
-                        "It has no value. Supply one"
-                                + (owner != null
-                                        ? "."
-                                        : ", or pass " + options.advice("--initial", field.name())
-                                                + " for that of the initial entity."));
-            } else if (json == null) {
-                options.filled(field.name());
-            }
-            values.add(json != null ? json : Objects.requireNonNull(field.absent()));
-            named.put(field.name(), name);
+            String name = column < 0 ? field.path : names.get(column);
+            values.add(column < 0 ? field.missing(name) : line.json(column, field));
+            named.put(field.path, name);
         }
         if (types.size() > 1) {
             requireOthersEmpty(header, type, names, line);

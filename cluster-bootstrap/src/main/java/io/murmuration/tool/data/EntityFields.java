@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of one class of entity, and their values in the initial entity. */
+/** The fields of one class of entity or row, and their values in the initial entity. */
 final class EntityFields {
     /** The only field of an entity that is a number, a string or a collection. */
     private static final String WHOLE = "value";
@@ -27,16 +27,8 @@ final class EntityFields {
     private static final Set<Class<?>> WHOLE_NUMBERS =
             Set.of(long.class, Long.class, int.class, Integer.class, BigInteger.class);
 
-    /**
-     * A field.
-     *
-     * @param type that of its content, if it is optional
-     * @param absent the JSON that stands for a missing value, or null if it needs one
-     */
-    record Field(String name, JavaType type, @Nullable String absent) {}
-
     final Class<?> type;
-    final List<Field> all = new ArrayList<>();
+    final List<ValueField> all = new ArrayList<>();
     private final Application application;
     private final boolean bare;
 
@@ -55,20 +47,20 @@ final class EntityFields {
             tags.putAll(text.tags());
             initials.putAll(bare || !json.startsWith("{") ? Map.of(WHOLE, json) : JsonLines.fieldsOf(json));
         }
-        (bare ? Map.of(WHOLE, TypeFactory.defaultInstance().constructType(type)) : application.json.fieldsOf(type))
-                .forEach((name, declared) -> {
-                    String given = initials.get(name);
-                    String absent = given != null && options.isInitial(name)
-                            ? given
-                            : declared.isReferenceType() || "null".equals(given) ? "null" : null;
-                    all.add(new Field(
-                            name, declared.isReferenceType() ? declared.getReferencedType() : declared, absent));
-                });
+        Map<JavaType, ValueType> known = new HashMap<>();
+        ValueField.Context context = new ValueField.Context(
+                options,
+                wanted -> known.computeIfAbsent(wanted, any -> ValueType.of(wanted, application.json.newContext())));
+        JavaType whole = TypeFactory.defaultInstance().constructType(type);
+        Set<String> annotated = context.types().apply(whole).annotated();
+        (bare ? Map.of(WHOLE, whole) : application.json.fieldsOf(type))
+                .forEach((name, declared) ->
+                        all.add(new ValueField(context, name, declared, initials.get(name), annotated.contains(name))));
     }
 
     /** Takes the position of a field, or -1. */
     boolean isWholeNumber(int field) {
-        return field >= 0 && WHOLE_NUMBERS.contains(all.get(field).type().getRawClass());
+        return field >= 0 && WHOLE_NUMBERS.contains(all.get(field).type.getRawClass());
     }
 
     /** The classes that the entities of a kind can have. */
@@ -92,7 +84,7 @@ final class EntityFields {
         StringBuilder json = new StringBuilder("{");
         for (int at = 0; at < all.size(); at++) {
             json.append(at == 0 ? "" : ",")
-                    .append(JsonLines.quoted(all.get(at).name()))
+                    .append(JsonLines.quoted(all.get(at).path))
                     .append(':')
                     .append(values.get(at));
         }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileOptions {
     final InputFile file;
+
+    // Each is null unless it was given.
+    final ColumnOptions.@Nullable Format format;
+    final @Nullable String nullMarker;
+
     private final ColumnOptions options;
     private final List<InputFile> files;
     private final int position;
@@ -36,6 +42,25 @@ final class FileOptions {
         this.position = position;
         this.notes = notes;
         this.file = files.get(position);
+        this.nullMarker = single("--null", options.nulls);
+        String name = single("--format", options.formats);
+        this.format = name == null
+                ? null
+                : Stream.of(ColumnOptions.Format.values())
+                        .filter(each -> each.name().equalsIgnoreCase(name))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                CommandException.unusable("--format must be csv, json or text, but is " + name + "."));
+        if (nullMarker != null && appliesToAll(options.nulls)) {
+            warnOfShared("--null", nullMarker, "marks missing values");
+        }
+        if (format == ColumnOptions.Format.TEXT && appliesToAll(options.formats)) {
+            warnOfShared("--format", "text", "decides what quotes and backslashes mean");
+        }
+    }
+
+    private boolean appliesToAll(List<String> values) {
+        return files.size() > 1 && own(values).isEmpty() && common(values).size() == 1;
     }
 
     private List<String> own(List<String> values) {
@@ -49,7 +74,8 @@ final class FileOptions {
     }
 
     private boolean lists(List<String> values, String name) {
-        return ColumnOptions.lists(own(values), name) || ColumnOptions.lists(common(values), name);
+        return !values.isEmpty()
+                && (ColumnOptions.lists(own(values), name) || ColumnOptions.lists(common(values), name));
     }
 
     /** Whether a listed name may have been meant for another file. */
@@ -79,8 +105,7 @@ final class FileOptions {
 
     /** Notes that a key comes from one column although the file has the usual one. */
     void overridden(String option, String chosen, String usual) {
-        List<String> values = option.equals("--key") ? options.keys : options.owners;
-        if (common(values).size() == 1 && isShared(values, chosen)) {
+        if (appliesToAll(option.equals("--key") ? options.keys : options.owners)) {
             warnOfShared(option, chosen, "is used instead of the column " + usual);
         }
     }
@@ -110,10 +135,22 @@ final class FileOptions {
         return lists(options.initial, field);
     }
 
+    boolean isNullable(String field) {
+        return lists(options.nullable, field);
+    }
+
+    /** The remedy for a file that may be in the text format or in another. */
+    String whichFormat(String other) {
+        return "If \\copy has written it without (format csv), pass " + advice("--format", "text") + ", and otherwise "
+                + advice("--format", other) + ".";
+    }
+
     /** Notes that an option has supplied a missing value. */
     void filled(String field) {
         if (isInitial(field) && isShared(options.initial, field)) {
             warnOfShared("--initial", field, "fills missing values");
+        } else if (isNullable(field) && isShared(options.nullable, field)) {
+            warnOfShared("--nullable", field, "allows missing values");
         }
     }
 

@@ -115,6 +115,16 @@ final class InputText extends Reader {
         return some;
     }
 
+    @Override
+    public int read() throws IOException {
+        return hasMore() ? buffer[position++] : -1;
+    }
+
+    /** Skips a part of the {@link #beginning}. */
+    void skipFully(int chars) {
+        position += chars;
+    }
+
     /** Returns null after the last line. */
     @Nullable
     String readLine() throws IOException {

@@ -9,7 +9,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.codec.ValueJson;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +54,7 @@ final class JsonLines {
                 throw new BadField("", "Each line must be one JSON object. Convert an array with: jq -c '.[]'");
             }
             for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
-                fields.put(name, valueIn(line, json));
+                fields.put(name, valueIn(line, json, json.nextToken()));
             }
             if (json.nextToken() != null) {
                 throw new BadField("", "It has more content after its object.");
@@ -63,8 +65,21 @@ final class JsonLines {
         return fields;
     }
 
-    private static String valueIn(String line, JsonParser json) throws IOException {
-        JsonToken token = json.nextToken();
+    /** Takes a valid array. */
+    static List<String> elementsOf(String array) {
+        List<String> elements = new ArrayList<>();
+        try (JsonParser json = ValueJson.FACTORY.createParser(array)) {
+            json.nextToken();
+            for (JsonToken token = json.nextToken(); token != JsonToken.END_ARRAY; token = json.nextToken()) {
+                elements.add(valueIn(array, json, token));
+            }
+        } catch (IOException malformed) {
+            throw BadField.of(malformed, name -> name);
+        }
+        return elements;
+    }
+
+    private static String valueIn(String line, JsonParser json, JsonToken token) throws IOException {
         if (token.isScalarValue() && token != JsonToken.VALUE_STRING) {
             return json.getText();
         }
@@ -76,6 +91,11 @@ final class JsonLines {
 
     static String quoted(String text) {
         return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+    }
+
+    /** Takes a valid string. */
+    static String unquoted(String json) {
+        return json.contains("\\") ? tree("", json).asText() : json.substring(1, json.length() - 1);
     }
 
     static JsonNode tree(String field, String json) {

@@ -7,11 +7,14 @@ import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Reads the CSV and JSON files of one import as entities and rows. Not thread-safe. */
 final class PlainFiles {
     /** An origin is the number of a file, and in the bits below that of a line. */
     private static final int LINE_BITS = 40;
+
+    private static final Pattern ALIGNED = Pattern.compile("(SET\\R)*+( .*\\R--[-+]+\\R|-\\[ RECORD |\\+--)");
 
     private final List<InputFile> files;
     private final ColumnOptions options;
@@ -56,10 +59,17 @@ final class PlainFiles {
     }
 
     private static void read(InputText in, EntityColumns columns, Item.Sink sink, long origin) throws IOException {
+        JsonEntities json = new JsonEntities(in, columns);
         if (ExportReader.recognizes(in)) {
             throw CommandException.unusable(in.file + " is an export. Import it alone, and without a kind.");
-        } else if (JsonEntities.recognizes(in)) {
-            JsonEntities.read(in, columns, sink, origin);
+        } else if (in.beginning.startsWith("PGCOPY\n")) {
+            throw CommandException.unusable(
+                    in.file + " is in PostgreSQL's binary format, which has no names or types. " + CsvEntities.COPY);
+        } else if (ALIGNED.matcher(in.beginning).lookingAt()) {
+            throw CommandException.unusable(
+                    in.file + " was aligned by psql, which changes values. " + CsvEntities.COPY);
+        } else if (json.recognizes()) {
+            json.readInto(sink, origin);
         } else {
             CsvEntities.read(in, columns, sink, origin);
         }
