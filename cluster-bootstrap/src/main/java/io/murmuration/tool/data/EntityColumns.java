@@ -60,7 +60,7 @@ final class EntityColumns {
                         .toList();
         fieldNames = types.stream()
                 .flatMap(type -> type.all.stream())
-                .map(field -> field.path)
+                .flatMap(field -> field.names.stream())
                 .distinct()
                 .toList();
         key = new KeyColumn(rows == null ? KeyColumn.Role.ENTITY : KeyColumn.Role.ROW, kind, options);
@@ -133,11 +133,20 @@ final class EntityColumns {
         }
         Map<EntityFields, List<Integer>> fields = new LinkedHashMap<>();
         types.forEach(each -> fields.put(
-                each,
-                each.all.stream()
-                        .map(field -> normal.indexOf(ColumnOptions.normal(field.path)))
-                        .toList()));
+                each, each.all.stream().map(field -> columnOf(field, normal)).toList()));
         return new Header(keyAt, ownerAt, type, fields);
+    }
+
+    private static int columnOf(ValueField field, List<String> normal) {
+        int[] columns = field.names.stream()
+                .map(ColumnOptions::normal)
+                .mapToInt(normal::indexOf)
+                .filter(at -> at >= 0)
+                .toArray();
+        if (columns.length > 1) {
+            throw new BadField(field.path, "It occurs twice, because it has the names " + field.names + ".");
+        }
+        return columns.length == 0 ? -1 : columns[0];
     }
 
     Item.Cell entityOf(List<String> names, Line line) {

@@ -52,10 +52,14 @@ final class EntityFields {
                 options,
                 wanted -> known.computeIfAbsent(wanted, any -> ValueType.of(wanted, application.json.newContext())));
         JavaType whole = TypeFactory.defaultInstance().constructType(type);
-        Set<String> annotated = context.types().apply(whole).annotated();
+        ValueType form = context.types().apply(whole);
         (bare ? Map.of(WHOLE, whole) : application.json.fieldsOf(type))
-                .forEach((name, declared) ->
-                        all.add(new ValueField(context, name, declared, initials.get(name), annotated.contains(name))));
+                .forEach((name, declared) -> all.add(new ValueField(
+                        context,
+                        form.namesOf(name),
+                        declared,
+                        initials.get(name),
+                        form.annotated().contains(name))));
     }
 
     /** Takes the position of a field, or -1. */

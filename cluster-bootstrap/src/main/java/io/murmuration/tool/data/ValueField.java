@@ -1,7 +1,6 @@
 package io.murmuration.tool.data;
 
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.tool.data.ValueType.Shape;
 import java.util.HashMap;
@@ -36,6 +35,9 @@ final class ValueField {
     /** Its name in options, such as {@code address.street}. */
     final String path;
 
+    /** That and its aliases. */
+    final List<String> names;
+
     /** That of its content, if it is optional. */
     final JavaType type;
 
@@ -49,9 +51,10 @@ final class ValueField {
     private boolean wasMissing;
 
     /** {@code initial} is its JSON in the initial entity, if that has it. */
-    ValueField(Context context, String path, JavaType declared, @Nullable String initial, boolean annotated) {
+    ValueField(Context context, List<String> names, JavaType declared, @Nullable String initial, boolean annotated) {
         this.context = context;
-        this.path = path;
+        this.names = names;
+        this.path = names.get(0);
         this.initial = initial;
         this.annotated = annotated;
         type = declared.isReferenceType() ? declared.getReferencedType() : declared;
@@ -59,8 +62,10 @@ final class ValueField {
         shape = annotated && form.shape() != Shape.LIST ? Shape.CUSTOM : form.shape();
         boolean nullable = declared.isReferenceType()
                 || NULL.equals(initial)
-                || (!declared.isPrimitive() && context.options().isNullable(path));
-        absent = initial != null && context.options().isInitial(path) ? initial : nullable ? NULL : null;
+                || (!declared.isPrimitive() && names.stream().anyMatch(context.options()::isNullable));
+        absent = initial != null && names.stream().anyMatch(context.options()::isInitial)
+                ? initial
+                : nullable ? NULL : null;
     }
 
     boolean mayBeMissing() {
@@ -94,7 +99,7 @@ final class ValueField {
                                     : ""));
         } else if (!wasMissing) {
             wasMissing = true;
-            options.filled(path);
+            names.forEach(options::filled);
         }
         return absent;
     }
@@ -200,32 +205,30 @@ final class ValueField {
     }
 
     private String memberOf(String json, String where) {
-        List<Class<?>> members = SealedTypes.members(type.getRawClass());
+        List<String> members = List.copyOf(form.fields().keySet());
         List<String> pair = json.startsWith("[") ? JsonLines.elementsOf(json) : List.of();
         if (pair.size() != 2) {
             throw BadField.withSql(
                     where,
-                    "It must be a pair of a class's name and its fields. Choose each value's class from "
-                            + members.stream().map(SealedTypes::name).toList() + ".",
-                    "json_build_array('" + SealedTypes.name(members.get(0)) + "', %s)");
+                    "It must be a pair of a class's name and its fields. Choose each value's class from " + members
+                            + ".",
+                    "json_build_array('" + members.get(0) + "', %s)");
         }
-        String start = "[" + pair.get(0) + ",";
-        for (Class<?> member : members) {
-            if (pair.get(0).equals(JsonLines.quoted(SealedTypes.name(member))) && !SealedTypes.isFamily(member)) {
-                ValueField content = part(
-                        start,
-                        any -> new ValueField(
-                                context,
-                                path,
-                                TypeFactory.defaultInstance().constructSpecializedType(type, member),
-                                initial != null && initial.startsWith(start)
-                                        ? JsonLines.elementsOf(initial).get(1)
-                                        : null,
-                                false));
-                return start + content.fromJson(pair.get(1), where) + "]";
-            }
+        JavaType member = memberNamed(pair.get(0));
+        if (member == null || SealedTypes.isFamily(member.getRawClass())) {
+            return json;
         }
-        return json;
+        ValueField content = part(member.toCanonical(), any -> {
+            List<String> first =
+                    initial != null && initial.startsWith("[") ? JsonLines.elementsOf(initial) : List.of(NULL);
+            return new ValueField(
+                    context, names, member, member.equals(memberNamed(first.get(0))) ? first.get(1) : null, false);
+        });
+        return "[" + pair.get(0) + "," + content.fromJson(pair.get(1), where) + "]";
+    }
+
+    private @Nullable JavaType memberNamed(String json) {
+        return json.startsWith("\"") ? form.fields().get(JsonLines.unquoted(json)) : null;
     }
 
     private String pathOf(String field) {
@@ -237,7 +240,7 @@ final class ValueField {
                 name,
                 any -> new ValueField(
                         context,
-                        pathOf(name),
+                        form.namesOf(name).stream().map(this::pathOf).toList(),
                         Objects.requireNonNull(form.fields().get(name)),
                         initial != null && initial.startsWith("{")
                                 ? JsonLines.fieldsOf(initial).get(name)
@@ -246,7 +249,9 @@ final class ValueField {
     }
 
     private ValueField element() {
-        return part(ELEMENTS, any -> new ValueField(context, path + ELEMENTS, type.getContentType(), null, annotated));
+        return part(
+                ELEMENTS,
+                any -> new ValueField(context, List.of(path + ELEMENTS), type.getContentType(), null, annotated));
     }
 
     private ValueField part(String name, Function<String, ValueField> create) {

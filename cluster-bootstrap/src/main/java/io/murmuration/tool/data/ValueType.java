@@ -18,7 +18,9 @@ import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The JSON that the application's mapper expects for a type.
  *
- * @param names the field for each name or alias, both as it is declared and in its normal form
+ * @param fields those of a record, or the members of a sealed type by their current and stored names
+ * @param names the field for the normal form of each name or alias
  * @param annotated the fields that have a format of their own
  * @param open whether a record accepts other names too
  */
@@ -67,7 +70,7 @@ record ValueType(
                 && !bean.getValueInstantiator().canCreateUsingArrayDelegate()) {
             return ofRecord(bean, context.getConfig().introspect(type), context);
         } else if (SealedTypes.isFamily(raw) && !raw.isAnnotationPresent(JsonTypeInfo.class)) {
-            return new ValueType(Shape.SEALED);
+            return ofSealed(type, context);
         }
         boolean ofJdk = raw.isArray() || raw.getPackageName().startsWith("java.");
         return new ValueType(
@@ -77,6 +80,20 @@ record ValueType(
                                 && reader.getClass().getName().startsWith("com.fasterxml.jackson.")
                         ? Shape.SCALAR
                         : Shape.CUSTOM);
+    }
+
+    private static ValueType ofSealed(JavaType family, DeserializationContext context) {
+        Map<String, JavaType> members = new LinkedHashMap<>();
+        for (Class<?> each : SealedTypes.members(family.getRawClass())) {
+            JavaType member = context.constructSpecializedType(family, each);
+            String stored = context.getAnnotationIntrospector()
+                    .findTypeName(context.getConfig()
+                            .introspectClassAnnotations(member)
+                            .getClassInfo());
+            members.putIfAbsent(SealedTypes.name(each), member);
+            members.put(Objects.requireNonNullElse(stored, SealedTypes.name(each)), member);
+        }
+        return new ValueType(Shape.SEALED, members, Map.of(), Set.of(), false);
     }
 
     private static ValueType ofRecord(
@@ -97,9 +114,9 @@ record ValueType(
         bean.properties().forEachRemaining(property -> {
             String name = property.getName();
             record.fields.put(name, property.getType());
-            record.names.put(name, name);
-            record.names.putIfAbsent(ColumnOptions.normal(name), name);
-            property.findAliases(context.getConfig()).forEach(alias -> record.names.put(alias.getSimpleName(), name));
+            record.names.put(ColumnOptions.normal(name), name);
+            property.findAliases(context.getConfig())
+                    .forEach(alias -> record.names.putIfAbsent(ColumnOptions.normal(alias.getSimpleName()), name));
             if (Stream.of(JsonDeserialize.class, JsonFormat.class, JsonTypeInfo.class)
                     .anyMatch(each -> property.getAnnotation(each) != null)) {
                 record.annotated.add(name);
@@ -110,6 +127,16 @@ record ValueType(
 
     @Nullable
     String fieldNamed(String name) {
-        return names.get(names.containsKey(name) ? name : ColumnOptions.normal(name));
+        return fields.containsKey(name) ? name : names.get(ColumnOptions.normal(name));
+    }
+
+    /** The stored name of a field, and then the others. */
+    List<String> namesOf(String field) {
+        return Stream.concat(
+                        Stream.of(field),
+                        names.keySet().stream()
+                                .filter(name ->
+                                        field.equals(names.get(name)) && !name.equals(ColumnOptions.normal(field))))
+                .toList();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.murmuration.actor.cbor.Aliases;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
@@ -53,6 +54,8 @@ final class NestedValuesTest extends DataFiles {
             .on(Touch.class, (person, touch, meta) -> Applied.of(person))
             .build());
 
+    private Application application = PEOPLE;
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'home':{'postalCode':null}|home.postalCode|--initial home.postalCode|postalCode=none
@@ -87,6 +90,22 @@ final class NestedValuesTest extends DataFiles {
     }
 
     @Test
+    void aRenamedFieldOrClassHasBothNames() throws IOException {
+        String aliases = "%s {\"%s#home\" = seat, \"%s#lastDigits\" = tail, \"%<s\" = a.Plastic}"
+                .formatted(Aliases.PATH, Person.class.getName(), Card.class.getName());
+        try (Application renamed = Diaries.start(PEOPLE.machine, next(), aliases)) {
+            application = renamed;
+            assertThat(person("{'id':1,'home':{'zip':'A'},'payment':['Card',{'last_digits':'7'}]}"))
+                    .isEqualTo(person("{'id':1,'seat':{'zip':'A'},'payment':['Plastic',{'tail':'7'}]}"))
+                    .extracting(person -> person.home().postalCode())
+                    .isEqualTo("A");
+            assertThatThrownBy(() -> person("{'id':1,'payment':['Plastic',{'tail':null}]}"))
+                    .hasMessageContaining("payment.tail: It has no value");
+            assertThatThrownBy(() -> person("{'id':1,'home':null,'seat':null}")).hasMessageContaining("occurs twice");
+        }
+    }
+
+    @Test
     void aSetWarnsOfWhatItDrops() throws IOException {
         assertThat(read("", "{'id':1,'tags':{'a':['b','b']}}").warnings())
                 .singleElement()
@@ -118,7 +137,7 @@ final class NestedValuesTest extends DataFiles {
 
     private Imported read(String options, String json) throws IOException {
         return Imported.from(
-                PEOPLE,
+                application,
                 Imported.options(("--initial home " + options).strip()),
                 Files.writeString(next(), json.replace('\'', '"')).toString());
     }
