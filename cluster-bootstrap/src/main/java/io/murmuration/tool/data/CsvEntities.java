@@ -232,7 +232,8 @@ final class CsvEntities {
                 throw new BadField(
                         name,
                         "\"" + text
-                                + "\" has a point that may be a thousands separator. Remove it, or if it marks the decimals,"
+                                + "\" has a point that may be a thousands separator. Remove it,"
+                                + " or if it marks the decimals,"
                                 + " pass " + options.advice("--format", "csv") + ".");
             }
             return field.fromText(

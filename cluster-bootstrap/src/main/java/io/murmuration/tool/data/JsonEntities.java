@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads JSON with one entity or row in each object. Not thread-safe. */
 final class JsonEntities {
     /** PostgreSQL may have written the name of its only column first, and NULL for an empty json_agg. */
-    private static final Pattern START = Pattern.compile(
-            "(?<header>\\w+\\r?\\n)?\\s*+(?:(?<none>\\\\N\\s*\\z)|\\z|\"?\\[\\s*]|(?:\\[\\s*)?\\{|(?<quoted>\"[\\s\\[]*\\{\\s*\"\"))");
+    private static final Pattern START =
+            Pattern.compile("(?<header>\\w+\\r?\\n)?\\s*+(?:(?<none>\\\\N\\s*\\z)|\\z|\"?\\[\\s*]"
+                    + "|(?:\\[\\s*)?\\{|(?<quoted>\"[\\s\\[]*\\{\\s*\"\"))");
 
     /** One of JSON's escapes after COPY's text format. That of a quote is then no longer valid JSON. */
     private static final Pattern DOUBLED = Pattern.compile("\\\\\\\\(?:[bfnrt/]|u\\p{XDigit}{4}|\\\\\\\\)");

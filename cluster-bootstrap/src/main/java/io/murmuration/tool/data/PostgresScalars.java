@@ -148,7 +148,8 @@ record PostgresScalars(Class<?> type, String text, String where, Consumer<String
         } else if (type == Duration.class) {
             if (interval.months() != 0) {
                 throw refused(
-                        "has months, whose length varies. Declare a Period, or count 30 days for a month and 365.25 for a year.",
+                        "has months, whose length varies. Declare a Period, or count 30 days"
+                                + " for a month and 365.25 for a year.",
                         "'PT' || extract(epoch from %s) || 'S'");
             }
             return interval.time().plusDays(interval.days()).toString();

@@ -252,8 +252,10 @@ final class PostgresImportIT extends DataFiles {
         Map<String, Object> read = read(
                         CSV,
                         "select concat_ws(' ', m, d, s) as id, make_interval(days => d, secs => s) as grace,"
-                                + " make_interval(months => m, days => d) as term from unnest(array[-14, -1, 0, 1, 12]) m,"
-                                + " unnest(array[-3, 0, 1]) d, unnest(array[-360061.000001, -60, -0.5, 0, 0.5, 1, 3661.25]) s",
+                                + " make_interval(months => m, days => d) as term from"
+                                + " unnest(array[-14, -1, 0, 1, 12]) m,"
+                                + " unnest(array[-3, 0, 1]) d, unnest(array[-360061.000001,"
+                                + " -60, -0.5, 0, 0.5, 1, 3661.25]) s",
                         "")
                 .values();
         assertThat(read).hasSize(105).allSatisfy((key, value) -> {
@@ -304,8 +306,8 @@ final class PostgresImportIT extends DataFiles {
 
     @Test
     void theElementsOfAnOuterJoinOrACompositeArrayHaveARemedy() throws Exception {
-        String join =
-                "select 1 as id, json_agg(x) as former from (select) c left join (select 'A' as postal_code) x on false";
+        String join = "select 1 as id, json_agg(x) as former from (select) c left join (select 'A' as"
+                + " postal_code) x on false";
         String filtered = "json_agg(x) filter (where x is distinct from null)";
         assertThatThrownBy(() -> read(CSV, join, "")).hasMessageContainingAll("former[0]", filtered);
         assertThat(read(CSV, join.replace("json_agg(x)", filtered), "").values())
