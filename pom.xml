@@ -94,6 +94,7 @@
     <h2.version>2.5.252</h2.version>
     <kafka.version>4.1.1</kafka.version>
     <postgresql.version>42.7.14</postgresql.version>
+    <hikari.version>6.3.3</hikari.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <xchart.version>3.8.8</xchart.version>

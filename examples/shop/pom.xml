@@ -42,7 +42,7 @@
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
-      <version>6.3.3</version>
+      <version>${hikari.version}</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>

@@ -8,8 +8,10 @@ enum Advice {
     REBUILD_INDEX("\"murmuration (rebuild-index orders\\.mail[^\"]+)\""),
     RETRY_TIMERS("\"murmuration (timers retry[^\"]+)\""),
     CORRECT_ROW("orders\\.mail.* Correct the row.*\\b(o\\d{4})\\b"),
-    REBUILD_PROJECTION("The command '(projections rebuild)' does that"),
-    RENAME_PROJECTION("number of shards has changed.* Start it under a new name, and forget this one");
+    REBUILD_REPORT("\"murmuration (projections rebuild report[^\"]+)\""),
+    /** No life loses an event, so the advice must not have {@code --accept-gap}. */
+    RESUME_HISTORY("\"murmuration (projections resume history\\d+ --confirm \\w+(?: --shard \\d+)?)\""),
+    RENAME_PROJECTIONS("number of shards has changed.* Start it under a new name, and forget this one");
 
     final Pattern printed;
 
@@ -18,19 +20,21 @@ enum Advice {
     }
 
     void follow(Life life, MatchResult advice) {
-        String projection = life.release.projection;
+        Release deployed = life.release;
         switch (this) {
-            case REBUILD_INDEX, RETRY_TIMERS ->
+            case REBUILD_INDEX, RETRY_TIMERS, RESUME_HISTORY ->
                 life.cluster.admin(advice.group(1)).succeeds();
             case CORRECT_ROW -> life.callers.cancel(life.model.orders.get(advice.group(1)));
-            case REBUILD_PROJECTION ->
-                life.cluster
-                        .admin(advice.group(1) + " " + projection + " --confirm " + Application.NAME)
-                        .succeeds();
-            case RENAME_PROJECTION -> {
-                life.release = life.release.with(next -> next.projection = "report" + life.nextNumber());
-                life.cluster.nodes.forEach(node -> node.replaceProjection(life.release));
-                life.cluster.admin("projections forget " + projection).succeeds();
+            case REBUILD_REPORT -> {
+                String[] parts = advice.group(1).split(" --shard ", -1);
+                life.targets.allowReset(deployed.report(), parts.length == 1 ? 0 : Integer.parseInt(parts[1]));
+                life.cluster.admin(advice.group(1)).succeeds();
+            }
+            case RENAME_PROJECTIONS -> {
+                life.release = life.release.with(next -> next.projections = life.nextNumber());
+                life.cluster.nodes.forEach(node -> node.replaceProjections(life.release));
+                life.cluster.admin("projections forget " + deployed.report()).succeeds();
+                life.cluster.admin("projections forget " + deployed.history()).succeeds();
             }
         }
     }

@@ -14,6 +14,7 @@ final class AllPairsIT {
     @Test
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
     void everyOperationWorksAfterEveryOther(@TempDir Path directory) throws Exception {
+        Database.assumePostgres();
         Lives.run(Plan.allPairs(Lives.SEED, Lives.NODES), directory);
     }
 }

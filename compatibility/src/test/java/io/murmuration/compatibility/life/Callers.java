@@ -111,7 +111,7 @@ final class Callers {
     void cancel(Sale sale) {
         Node node = life.anyNode();
         ask(node, node.application().cancel(sale));
-        life.model.orders.remove(sale.id());
+        life.model.cancel(sale);
     }
 
     void forget(String customer) {

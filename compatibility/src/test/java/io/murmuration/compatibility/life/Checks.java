@@ -13,7 +13,7 @@ import io.murmuration.compatibility.life.Application.Lines;
 import io.murmuration.compatibility.life.Release.MailIndex;
 import io.murmuration.machine.Query;
 import io.murmuration.projection.Projection;
-import java.sql.SQLException;
+import io.murmuration.projection.Projection.ShardStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,12 +100,12 @@ final class Checks {
         return refusals;
     }
 
-    /** Holds once all requests are answered and the short timers have fired. Each order keeps one long timer. */
+    /** Holds once all requests are answered and the short timers have fired. */
     void pendingWork(Node node) {
         Model model = life.model;
         assertThat(node.statuses().stream().mapToInt(Status::timers).sum())
                 .as("timers")
-                .isEqualTo(model.orders.size());
+                .isEqualTo(model.timers());
         model.revenue.forEach((product, revenue) -> assertThat(node.query(new Application.Revenue(product)))
                 .as(product)
                 .isEqualTo(revenue));
@@ -115,10 +115,40 @@ final class Checks {
         }
     }
 
-    /** Holds once the projection has caught up. */
-    void report(Node node) throws SQLException {
-        assertThat(life.report.lines(life.release.projection)).as("the report").isEqualTo(life.model.reportLines());
-        assertThat(join(node.projection().status())).allMatch(Projection.ShardStatus::isCurrent);
+    /**
+     * A projection that says that it is current must be right at once, and none may erase its target unasked. Returns
+     * the shards that are not current.
+     */
+    List<ShardStatus> projections(Node node) {
+        Model model = life.model;
+        Targets targets = life.targets;
+        List<ShardStatus> report = behind(node.report());
+        List<ShardStatus> history = behind(node.history());
+        WrongAnswer.unlessEqual(node, "Erased unasked", targets.erasures, List.of());
+        if (report.isEmpty()) {
+            String name = node.release().report();
+            WrongAnswer.unlessEqual(node, "The current report", targets.reportLines(name), model.reportLines());
+            targets.forbidResets(node.release());
+        }
+        List<String> rows = targets.historyLines();
+        WrongAnswer.unlessEqual(node, "Repeated in the history", without(rows, model.everPublished), List.of());
+        if (history.isEmpty()) {
+            WrongAnswer.unlessEqual(node, "Missing in the current history", without(model.events, rows), List.of());
+        }
+        return Stream.concat(report.stream(), history.stream()).toList();
+    }
+
+    private static List<ShardStatus> behind(Projection projection) {
+        return join(projection.status()).stream()
+                .filter(shard -> !shard.isCurrent())
+                .toList();
+    }
+
+    /** Each of the others cancels out only one equal line. */
+    private static List<String> without(List<String> lines, List<String> others) {
+        List<String> rest = new ArrayList<>(lines);
+        others.forEach(rest::remove);
+        return rest;
     }
 
     /** The members have the same state, and their indices match their rows. */

@@ -40,7 +40,7 @@ final class Cluster implements AutoCloseable {
     private Path data;
     private int paths;
 
-    Cluster(Path directory, int size, String storage, Builds builds, Report report) throws IOException {
+    Cluster(Path directory, int size, String storage, Builds builds, Targets targets) throws IOException {
         this.directory = directory;
         this.token = Files.writeString(newPath("token"), TOKEN);
         this.data = Files.createDirectory(newPath("data"));
@@ -58,7 +58,7 @@ final class Cluster implements AutoCloseable {
                     "murmuration.entities.storage", storage,
                     "pekko.management.http.port", ports.get(size + n - 1)));
             nodes.add(new Node(
-                    "n" + n, NodeConfig.from(own.withFallback(ConfigFactory.parseString(SETTINGS))), builds, report));
+                    "n" + n, NodeConfig.from(own.withFallback(ConfigFactory.parseString(SETTINGS))), builds, targets));
         }
     }
 
@@ -95,11 +95,13 @@ final class Cluster implements AutoCloseable {
     void restore(Path backup, String options) throws IOException {
         close();
         data = Files.createDirectory(newPath("data"));
-        for (Node node : nodes) {
-            ToolRun.of("restore " + backup + options + " --data-dir " + data.resolve(node.name) + " --node " + node.name
-                            + " --members " + members)
-                    .succeeds();
-        }
+        nodes.forEach(
+                node -> restore(backup, options, node, data.resolve(node.name)).succeeds());
+    }
+
+    ToolRun restore(Path backup, String options, Node node, Path into) {
+        return ToolRun.of("restore " + backup + options + " --data-dir " + into + " --node " + node.name + " --members "
+                + members);
     }
 
     List<Finding> findings() {

@@ -13,7 +13,7 @@ import java.util.Random;
 final class Life {
     final Random random;
     final Builds builds;
-    final Report report;
+    final Targets targets;
     final Cluster cluster;
     final Callers callers = new Callers(this);
     final Checks checks = new Checks(this);
@@ -31,11 +31,11 @@ final class Life {
     private final Plan plan;
     private int number;
 
-    private Life(Plan plan, Builds builds, Report report, Cluster cluster) {
+    private Life(Plan plan, Builds builds, Targets targets, Cluster cluster) {
         this.plan = plan;
         this.random = new Random(plan.seed());
         this.builds = builds;
-        this.report = report;
+        this.targets = targets;
         this.cluster = cluster;
         this.release = new Release().with(first -> first.replicas = plan.nodes());
         this.previous = release;
@@ -46,15 +46,15 @@ final class Life {
 
     static Optional<Failure> live(Plan plan, Builds builds, Path parent) throws IOException, SQLException {
         String storage = plan.seed() % 2 == 0 ? "heap" : "disk";
-        try (Report report = new Report();
-                Cluster cluster =
-                        new Cluster(Files.createTempDirectory(parent, "life"), plan.nodes(), storage, builds, report)) {
-            return new Life(plan, builds, report, cluster).run();
+        try (Targets targets = new Targets();
+                Cluster cluster = new Cluster(
+                        Files.createTempDirectory(parent, "life"), plan.nodes(), storage, builds, targets)) {
+            return new Life(plan, builds, targets, cluster).run();
         }
     }
 
     private Optional<Failure> run() {
-        log(plan);
+        log(plan + " on " + Database.product());
         int begun = 0;
         try {
             cluster.runAll(release);

@@ -5,11 +5,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** What the shop must contain. It knows nothing of shards, stored names or encodings. */
 final class Model {
+    /** Stands for the price in the event of a removed order. */
+    static final String REMOVED = "removed";
+
     /** A command with an idempotency key, its reply, and the form in which its price was sent. */
     record Receipt(Sale sale, int reply, int form) {}
 
@@ -20,12 +25,35 @@ final class Model {
     final List<Receipt> receipts = new ArrayList<>();
     private final Map<Integer, Map<String, String>> notes = new TreeMap<>();
 
+    /** The orders that came from a CSV file, and so have no timers. */
+    private final Set<String> imported = new TreeSet<>();
+
+    /** The events of the service's current history, including those from before a resharding. */
+    final List<String> events = new ArrayList<>();
+    /** All events of this life, also those that a restore or an import has undone. Copies share the list. */
+    final List<String> everPublished;
+
     private int version;
 
+    Model() {
+        this(new ArrayList<>());
+    }
+
+    private Model(List<String> everPublished) {
+        this.everPublished = everPublished;
+    }
+
     Model onlyCustomers() {
-        Model copy = new Model();
+        Model copy = new Model(everPublished);
         copy.version = version;
         copy.spent.putAll(spent);
+        return copy;
+    }
+
+    Model onlyCustomersAndOrders() {
+        Model copy = onlyCustomers();
+        copy.orders.putAll(orders);
+        copy.imported.addAll(orders.keySet());
         return copy;
     }
 
@@ -33,6 +61,8 @@ final class Model {
         Model copy = onlyCustomers();
         copy.revenue.putAll(revenue);
         copy.orders.putAll(orders);
+        copy.imported.addAll(imported);
+        copy.events.addAll(events);
         copy.uses.putAll(uses);
         copy.receipts.addAll(receipts);
         notes.forEach((table, texts) -> copy.notes(table).putAll(texts));
@@ -41,10 +71,27 @@ final class Model {
 
     int place(Sale sale, int fee, int form) {
         orders.put(sale.id(), sale);
+        publish(sale.id() + " " + sale.price());
         revenue.merge(sale.product(), sale.price().cents(), Integer::sum);
         int total = spent.merge(sale.customer(), sale.price().cents() + fee, Integer::sum);
         receipts.add(new Receipt(sale, total, form));
         return total;
+    }
+
+    void cancel(Sale sale) {
+        orders.remove(sale.id());
+        imported.remove(sale.id());
+        publish(sale.id() + " " + REMOVED);
+    }
+
+    private void publish(String event) {
+        events.add(event);
+        everPublished.add(event);
+    }
+
+    /** Each order that a caller has placed keeps one long timer. */
+    int timers() {
+        return orders.size() - imported.size();
     }
 
     /** Each upgrade command adds a cent to one product. */
@@ -55,7 +102,9 @@ final class Model {
 
     void forget(String customer) {
         spent.remove(customer);
-        orders.values().removeIf(sale -> sale.customer().equals(customer));
+        List.copyOf(orders.values()).stream()
+                .filter(sale -> sale.customer().equals(customer))
+                .forEach(this::cancel);
         notes.values().forEach(texts -> texts.remove(customer));
     }
 

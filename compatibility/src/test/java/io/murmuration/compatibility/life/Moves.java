@@ -7,6 +7,7 @@ import io.murmuration.tool.ToolRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Moves the data into new directories with the command-line tool. */
@@ -26,87 +27,146 @@ final class Moves {
                 life.previous = life.release;
                 exportAndImport(life, life.release.with(next -> next.migrateTo(next.form + 1)));
             }),
-            new Variant("import-without-migration", Moves::importWithoutMigration));
+            new Variant("import-without-migration", Moves::importWithoutMigration),
+            new Variant("rehearse-and-import-csv", Moves::rehearseAndImport));
 
-    static final List<Variant> RESHARDINGS = List.of(
-            new Variant("reshard", life -> {
-                Path backup = life.cluster.backup();
-                life.release = resharded(life);
-                start(life, backup, " --shards " + life.release.shards + life.builds.toolOptions(life.release));
-            }),
-            new Variant("reshard-by-import", life -> exportAndImport(life, resharded(life))));
+    static final List<Variant> RESHARDINGS =
+            List.of(new Variant("reshard", Moves::reshard), new Variant("reshard-by-import", Moves::reshardByImport));
 
     private Moves() {}
 
+    /** The backup records that the history has all its events, which a later import makes impossible to tell. */
     static Saved save(Life life) {
+        life.operator.awaitProjections();
         return new Saved(life.cluster.backup(), life.model.copy(), life.release);
     }
 
+    /** The projections reach their database late, and must not claim meanwhile what only the backup says. */
     private static void start(Life life, Path backup, String options) throws IOException {
         life.cluster.restore(backup, options);
+        life.targets.database.suspend();
         life.cluster.runAll(life.release);
+        life.operator.awaitVersion();
+        life.checks.projections(life.anyNode());
+        life.targets.database.resume();
     }
 
+    /** Starts from data whose history is not that of the targets. */
+    private static void startOver(Life life, Path backup, Model model) throws IOException {
+        life.model = model;
+        life.operator.expect(Advice.REBUILD_REPORT);
+        life.operator.expect(Advice.RESUME_HISTORY);
+        start(life, backup, "");
+        // One shard publishes before the operator acts, and the others stay at the offset where they began.
+        life.callers.place(life.callers.sale("m0"));
+    }
+
+    /** A backup from before a resharding needs the shards and the projections of that time. */
     private static void restoreEarlier(Life life) throws IOException {
         Saved saved = life.earlier;
-        life.model = saved.model();
         life.release = life.release.with(next -> {
             next.shards = saved.release().shards;
-            next.projection = saved.release().projection;
+            next.projections = saved.release().projections;
         });
-        life.operator.expect(Advice.REBUILD_PROJECTION);
         life.operator.expectRebuildBetween(saved.release(), life.release);
-        start(life, saved.backup(), "");
+        startOver(life, saved.backup(), saved.model());
     }
 
-    /** Keeps the projection's name, which the guide says to change, to get the advice. */
+    private static void reshard(Life life) throws IOException {
+        Release next = resharded(life);
+        String options = " --shards " + next.shards + life.builds.toolOptions(next);
+        Cluster cluster = life.cluster;
+        fallBehind(life);
+        catchUp(life, cluster.restore(cluster.backup(), options, life.anyNode(), cluster.newPath("refused")));
+        life.release = next;
+        start(life, cluster.backup(), options);
+    }
+
+    private static void reshardByImport(Life life) throws IOException {
+        Release next = resharded(life);
+        fallBehind(life);
+        catchUp(life, runImport(export(life) + life.builds.toolOptions(next), life.cluster.newPath("refused")));
+        exportAndImport(life, next);
+    }
+
+    /** Keeps the projections' names, which the guide says to change, to get the advice. */
     private static Release resharded(Life life) {
-        life.operator.expect(Advice.RENAME_PROJECTION);
+        life.operator.expect(Advice.RENAME_PROJECTIONS);
         return life.release.with(next -> next.shards = 1 + (next.shards + life.random.nextInt(2)) % 3);
     }
 
+    private static void fallBehind(Life life) {
+        life.targets.database.suspend();
+        life.callers.place(life.callers.sale("m0"));
+    }
+
+    /** The new feeds start empty, so a resharding must be refused while the history lacks an event. */
+    private static void catchUp(Life life, ToolRun resharding) {
+        resharding.exitsWith(2);
+        assertThat(resharding.printed()).contains(life.release.history(), "Let it catch up");
+        life.targets.database.resume();
+        life.operator.awaitProjections();
+    }
+
     private static void exportAndImport(Life life, Release next) throws IOException {
+        Path backup = imported(life, export(life) + life.builds.toolOptions(next));
+        life.release = next;
+        start(life, backup, "");
+    }
+
+    private static Path export(Life life) throws IOException {
         Path export = life.cluster.newPath("export.jsonl");
         life.cluster
                 .admin("export --service " + Application.NAME + " --out " + export
                         + life.builds.toolOptions(life.release))
                 .succeeds();
-        life.release = next;
-        startFrom(life, export, life.builds.toolOptions(next));
+        return export;
     }
 
-    private static void startFrom(Life life, Path file, String toolOptions) throws IOException {
+    private static Path imported(Life life, String arguments) {
         Path backup = life.cluster.newPath("import");
-        ToolRun.of("import " + file + " --out " + backup + toolOptions).succeeds();
-        start(life, backup, "");
+        runImport(arguments, backup).succeeds();
+        return backup;
+    }
+
+    private static ToolRun runImport(String arguments, Path backup) {
+        return ToolRun.of("import " + arguments + " --out " + backup);
+    }
+
+    /** The running service stands for the source, which changes between the two copies. Both feed the same targets. */
+    private static void rehearseAndImport(Life life) throws IOException {
+        Saved rehearsal = importCsv(life);
+        life.callers.write();
+        Saved real = importCsv(life);
+        startOver(life, rehearsal.backup(), rehearsal.model());
+        life.operator.settle();
+        startOver(life, real.backup(), real.model());
+    }
+
+    private static Saved importCsv(Life life) throws IOException {
+        Path backup = imported(life, CsvFiles.of(life) + life.builds.toolOptions(life.release));
+        return new Saved(backup, life.model.onlyCustomersAndOrders(), life.release);
     }
 
     /** Starts again from a file of the customers alone, with a migration that the nodes see and the tool does not. */
     private static void importWithoutMigration(Life life) throws IOException {
         life.previous = life.release;
-        life.release = life.release.with(next -> {
-            next.migrateTo(next.form + 1);
-            next.projection = "report" + life.nextNumber();
-        });
-        life.model = life.model.onlyCustomers();
-        String line = Sources.fill("""
-                {"key": "%s", %s"spent": {"${amount}": %d, "currency": "${HOME}"}}""", life.release);
-        String type = life.release.structures.isEmpty() ? "" : "\"type\": \"Account\", ";
-        Path file = Files.write(
-                life.cluster.newPath("customers.jsonl"),
-                life.model.spent.entrySet().stream()
-                        .map(customer ->
-                                line.formatted(customer.getKey(), type, customer.getValue() + 1000 * life.release.form))
-                        .toList());
-        startFrom(
-                life,
-                file,
-                life.builds.toolOptions(life.release, Sources.of(life.release).aliases()));
+        life.release = life.release.with(next -> next.migrateTo(next.form + 1));
+        Release release = life.release;
+        String type = release.structures.isEmpty() ? "" : "\"type\": \"Account\", ";
+        List<String> lines = new ArrayList<>();
+        life.model.spent.forEach((customer, spent) -> lines.add("{\"key\": \"%s\", %s\"spent\": %s}"
+                .formatted(customer, type, Sources.json(new Application.Money(spent, 0, 0), release))));
+        Path file = Files.write(life.cluster.newPath("customers.jsonl"), lines);
+        String withoutMigration =
+                life.builds.toolOptions(release, Sources.of(release).aliases());
+        life.cluster.restore(imported(life, file + withoutMigration), "");
+        life.cluster.runAll(release);
 
         Refusal refusal = Refusal.correctedBy(
                 "(?s)(?=.*Price).*migration", "(?i)repeat the import with the node's migrations", (next, advice) -> {});
         life.cluster.nodes.forEach(
                 node -> eventually(() -> assertThat(refusal.on(node)).isPresent()));
-        startFrom(life, file, life.builds.toolOptions(life.release));
+        startOver(life, imported(life, file + life.builds.toolOptions(release)), life.model.onlyCustomers());
     }
 }

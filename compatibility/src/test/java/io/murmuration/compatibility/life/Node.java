@@ -31,27 +31,26 @@ final class Node {
     final String name;
     private final Config settings;
     private final Builds builds;
-    private final Report report;
+    private final Targets targets;
 
     private MurmurationNode process;
     private Builds.Build build;
     private Release release;
     private ShardedService service;
-    private Projection projection;
+    private Projection report;
+    private Projection history;
 
-    Node(String name, Config settings, Builds builds, Report report) {
+    Node(String name, Config settings, Builds builds, Targets targets) {
         this.name = name;
         this.settings = settings;
         this.builds = builds;
-        this.report = report;
+        this.targets = targets;
     }
 
     /** Starts or restarts the service. Stop the node first to change its directory. */
     void run(Release next, Path directory) {
         Builds.Build wanted = builds.of(next);
-        if (projection != null) {
-            projection.close();
-        }
+        closeProjections();
         if (process != null && wanted.equals(build)) {
             join(Sharding.get(process.system()).stop(Application.NAME));
         } else {
@@ -59,16 +58,27 @@ final class Node {
             process = launch(wanted, directory);
         }
         build = wanted;
-        release = next;
         service = process.start(application().service(next));
-        projection = report.start(next.projection, service, application());
+        startProjections(next);
     }
 
-    /** Stands for the rollout of a release that only renames its projection. */
-    void replaceProjection(Release next) {
-        projection.close();
+    /** Stands for the rollout of a release that only renames its projections. */
+    void replaceProjections(Release next) {
+        closeProjections();
+        startProjections(next);
+    }
+
+    private void startProjections(Release next) {
         release = next;
-        projection = report.start(next.projection, service, application());
+        report = targets.startReport(next, service, application());
+        history = targets.startHistory(next, service, application());
+    }
+
+    private void closeProjections() {
+        if (process != null) {
+            report.close();
+            history.close();
+        }
     }
 
     private MurmurationNode launch(Builds.Build wanted, Path directory) {
@@ -87,7 +97,6 @@ final class Node {
     CompletionStage<?> stop() {
         MurmurationNode stopping = process;
         process = null;
-        projection = null;
         return stopping == null ? CompletableFuture.allOf() : stopping.stop();
     }
 
@@ -103,8 +112,12 @@ final class Node {
         return service;
     }
 
-    Projection projection() {
-        return projection;
+    Projection report() {
+        return report;
+    }
+
+    Projection history() {
+        return history;
     }
 
     String url() {

@@ -47,12 +47,18 @@ final class Operator {
         awaitVersion();
         List<Node> nodes = life.cluster.nodes;
         nodes.forEach(life.checks::data);
+        life.checks.projections(nodes.get(0));
         nodes.forEach(node -> until(() -> assertThat(life.checks.indices(node)).isEmpty()));
         nodes.forEach(node -> until(() -> life.checks.pendingWork(node)));
-        until(() -> life.checks.report(nodes.get(0)));
+        awaitProjections();
         until(() -> assertThat(life.cluster.findings()).isEmpty());
         expected.clear();
         followed.clear();
+    }
+
+    void awaitProjections() {
+        until(() ->
+                assertThat(life.checks.projections(life.cluster.nodes.get(0))).isEmpty());
     }
 
     private void until(ThrowingRunnable assertions) {

@@ -27,7 +27,20 @@ final class PlantedBugIT {
                 ".forEach(mismatched::add);",
                 ".forEach(id -> {});",
                 "change-index-function:SNAPSHOT",
-                "Orders[index=mail0");
+                "Orders[index=mail0"),
+        /** A restored group believes what its backup says about a projection. */
+        STALE_PROJECTION_STATUS(
+                "core/apply/feed/FeedRows.java",
+                "each.restored()",
+                "each",
+                "restore-earlier:LOG",
+                "The current report"),
+        UNASKED_RESET(
+                "actor/feed/ProjectionPlanner.java",
+                "case LOST -> foreign(offset);",
+                "case LOST -> refill(\"\");",
+                "restore-earlier:LOG",
+                "Erased unasked");
 
         private final String file;
         private final String from;

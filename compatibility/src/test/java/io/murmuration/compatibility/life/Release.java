@@ -57,7 +57,8 @@ public final class Release {
 
     public boolean newestFirst;
     public boolean productsFirst;
-    public String projection = "report";
+    /** The number in the names of the projections. */
+    public int projections;
 
     public Name orders = Name.of("orders");
     public Name products = Name.of("products");
@@ -98,6 +99,14 @@ public final class Release {
         Release copy = JSON.convertValue(JSON.valueToTree(this), Release.class);
         edit.accept(copy);
         return copy;
+    }
+
+    String report() {
+        return "report" + projections;
+    }
+
+    String history() {
+        return "history" + projections;
     }
 
     List<MailIndex> liveIndices() {

@@ -21,7 +21,7 @@ final class Rollbacks {
         Release from = life.release;
         Release to = life.previous.with(old -> {
             old.shards = from.shards;
-            old.projection = from.projection;
+            old.projections = from.projections;
         });
         life.operator.expectRebuildBetween(from, to);
         life.rollout.attempt(to, Refusal.returningTo(from, String.join("|", causes(from, to))));

@@ -14,6 +14,7 @@ final class RollingLifeIT {
     @Test
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
     void everyVariantWorksOnThreeNodes(@TempDir Path directory) throws Exception {
+        Database.assumePostgres();
         Lives.run(Plan.allVariants(Lives.SEED), directory);
     }
 }

@@ -84,6 +84,14 @@ record Sources(String mainClass, Map<String, String> files, String aliases, Stri
                         .collect(Collectors.joining("\n")));
     }
 
+    /** A price as a file for that release has it. */
+    static String json(Application.Money price, Release release) {
+        String tag = price.tag() == 0 ? "" : "\"tag" + price.tag() + "\": \"set\", ";
+        String currency = price.currency() == 0 ? "${HOME}" : "FOREIGN" + price.currency();
+        int amount = price.cents() + 1000 * release.form;
+        return fill("{%s\"${amount}\": %d, \"currency\": \"%s\"}".formatted(tag, amount, currency), release);
+    }
+
     private static String template(String name) {
         try (InputStream in = Sources.class.getResourceAsStream("/life/" + name + ".template")) {
             return new String(in.readAllBytes(), UTF_8);
