@@ -31,15 +31,7 @@ final class Mistakes {
 
     static final List<Variant> CODE = List.of(
             new Variant("rename-package-without-alias", Mistakes::renamePackage),
-            new Variant(
-                    "forget-migration",
-                    life -> attempt(
-                            life,
-                            next -> next.form++,
-                            Refusal.correctedBy(
-                                    "amount\\d",
-                                    "add a JacksonMigration",
-                                    (next, advice) -> next.migrateTo(next.form)))),
+            new Variant("forget-migration", Mistakes::forgetMigration),
             new Variant("throw-in-fold", Mistakes::throwInFold),
             new Variant("randomize-fold", Mistakes::randomizeFold));
 
@@ -138,6 +130,16 @@ final class Mistakes {
                         "com\\.example\\.life0",
                         "murmuration-cbor\\.aliases",
                         (next, advice) -> next.packageAlias = true));
+    }
+
+    /** After a rollback to the first of two steps, the release has a migration that converts in the wrong direction. */
+    private static void forgetMigration(Life life) {
+        boolean halfway = life.release.readsUpTo > life.release.form;
+        String remedy = "add a JacksonMigration" + (halfway ? "|deploy a corrected migration" : "");
+        attempt(
+                life,
+                next -> next.form++,
+                Refusal.correctedBy("amount\\d", remedy, (next, advice) -> next.migrateTo(next.form)));
     }
 
     /** The caller's idempotency key stays free, and the timer and the answer wait for the fix. */
