@@ -2,12 +2,14 @@ package io.murmuration.projection;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +34,7 @@ final class HandlerConnection {
 
     HandlerConnection(Connection connection, boolean postgres) {
         this.postgres = postgres;
-        this.proxy = (Connection) guard(Connection.class, connection);
+        this.proxy = (Connection) guard(connection, Connection.class);
     }
 
     /** The database's last error, which a handler may have caught. */
@@ -48,11 +50,19 @@ final class HandlerConnection {
         }
     }
 
-    private Object guard(Class<?> type, Object real) {
+    /** Includes the driver's own, to which a handler may cast a statement. */
+    private static Class<?>[] interfacesOf(Object real, Class<?> declared) {
+        Stream<Class<?>> own = Stream.<Class<?>>iterate(real.getClass(), Objects::nonNull, Class::getSuperclass)
+                .flatMap(type -> Stream.of(type.getInterfaces()));
+        return Stream.concat(Stream.of(declared), own)
+                .filter(type -> Modifier.isPublic(type.getModifiers()) && !type.isSealed())
+                .distinct()
+                .toArray(Class<?>[]::new);
+    }
+
+    private Object guard(Object real, Class<?>... types) {
         return Proxy.newProxyInstance(
-                HandlerConnection.class.getClassLoader(),
-                new Class<?>[] {type},
-                (self, method, given) -> switch (method.getName()) {
+                real.getClass().getClassLoader(), types, (self, method, given) -> switch (method.getName()) {
                     case "equals" -> self == given[0];
                     case "getConnection" -> proxy;
                     case "close" -> real instanceof Connection ? null : call(real, method, given);
@@ -65,7 +75,7 @@ final class HandlerConnection {
         try {
             Object result = method.invoke(real, given);
             Class<?> type = method.getReturnType();
-            return Statement.class.isAssignableFrom(type) ? guard(type, result) : result;
+            return Statement.class.isAssignableFrom(type) ? guard(result, interfacesOf(result, type)) : result;
         } catch (InvocationTargetException thrown) {
             if (thrown.getTargetException() instanceof SQLException failure) {
                 lastFailure = failure;

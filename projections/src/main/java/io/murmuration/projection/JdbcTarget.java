@@ -62,6 +62,8 @@ final class JdbcTarget<E> implements Target<E> {
     /** After a deadlock, the shards evidently share rows, and their batches would deadlock again and again. */
     private boolean takesTurns;
 
+    private boolean partial;
+
     JdbcTarget(DataSource database, String service, String name, int shard, Handlers<E> handlers) {
         this.database = database;
         this.service = service;
@@ -94,16 +96,22 @@ final class JdbcTarget<E> implements Target<E> {
         String[] position = {""};
         transact(NETWORK_MILLIS, connection -> {
             String stored = stored(connection);
+            partial = stored != null && stored.startsWith(PARTIAL);
             if (stored == null) {
                 update(
                         connection,
                         "INSERT INTO murmuration_offsets (progress, service, projection, shard) VALUES (?, ?, ?, ?)",
                         "");
             } else {
-                position[0] = stored.startsWith(PARTIAL) ? stored.substring(PARTIAL.length()) : stored;
+                position[0] = partial ? stored.substring(PARTIAL.length()) : stored;
             }
         });
         return position[0];
+    }
+
+    @Override
+    public boolean isPartial() {
+        return partial;
     }
 
     @Override

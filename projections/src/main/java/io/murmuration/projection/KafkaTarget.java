@@ -98,7 +98,10 @@ final class KafkaTarget<E> implements Target<E> {
         return all;
     }
 
-    /** While nothing has failed, this only checks the topic, and fences no other node. */
+    /**
+     * While nothing has failed, this fences no other writer. It stores the position again, which fails if another
+     * writer has opened the target meanwhile.
+     */
     @Override
     public String open() throws Exception {
         String known = position;
@@ -107,6 +110,7 @@ final class KafkaTarget<E> implements Target<E> {
             known = connect();
         } else {
             requireSameTopic();
+            transact(offsetRecords(known));
         }
         position = known;
         return known;

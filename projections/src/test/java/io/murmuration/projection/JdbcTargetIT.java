@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
+import org.postgresql.PGStatement;
 
 /** Handlers that misuse their transaction, stalled writers and errors, without a group. */
 @Tag("slow")
@@ -229,6 +230,20 @@ final class JdbcTargetIT {
                 .rootCause()
                 .hasMessageContaining("by zero");
         assertThat(target.open()).isEmpty();
+    }
+
+    @Test
+    void aHandlerCanCastAStatementToItsDriversInterface() throws Exception {
+        Handler<Integer> casting = (connection, n) -> {
+            try (var statement = connection.prepareStatement(INSERT)) {
+                ((PGStatement) statement).setPrepareThreshold(1);
+                statement.execute();
+            }
+        };
+
+        open(casting, null).write("", "1", false, events(1));
+
+        assertThat(copied()).containsExactly(1);
     }
 
     @Test

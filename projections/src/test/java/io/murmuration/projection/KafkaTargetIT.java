@@ -113,13 +113,14 @@ final class KafkaTargetIT {
     }
 
     @Test
-    void anIdleCheckFencesNoSuccessor() throws Exception {
+    void anIdleCheckNoticesASuccessorAndDoesNotFenceIt() throws Exception {
         Target<OrderEvent> old = target("checked", create("checked", Map.of()));
         Target<OrderEvent> next = target("checked", "checked");
         open(old);
+        assertThat(old.open()).isEmpty();
         open(next);
 
-        old.open();
+        assertThatThrownBy(old::open).hasStackTraceContaining("Producer");
         next.write("", "1", true, order(1));
 
         assertThat(open(target("checked", "checked"))).isEqualTo("1");

@@ -228,4 +228,24 @@ final class PostgresProjectionIT extends ProjectionContract {
         assertThat(join(outcome)).isInstanceOf(SQLException.class);
         assertThat(contents("paused")).isEqualTo(Map.of("c", 1));
     }
+
+    @Test
+    void aPartlyStoredBatchIsReportedWhileNoEventWaits() throws Exception {
+        ShardedService orders = startService(1, 1 << 30).get(0);
+        Orders.place(orders, 50, model);
+        try (Projection projection = start("marked", orders, false)) {
+            assertCurrent("marked", projection);
+        }
+        try (Connection connection = database.getConnection()) {
+            execute(
+                    connection,
+                    "UPDATE murmuration_offsets SET progress = 'partial ' || progress WHERE projection = 'marked'");
+        }
+
+        try (Projection projection = start("marked", orders, false)) {
+            awaitStatus(projection, all -> all.allMatch(shard -> shard.failure().contains("partly stored")));
+            join(projection.rebuild());
+            assertCurrent("marked", projection);
+        }
+    }
 }

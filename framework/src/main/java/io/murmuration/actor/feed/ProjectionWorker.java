@@ -142,7 +142,7 @@ final class ProjectionWorker<E> {
     private void opened(String text) {
         reachesTarget = true;
         Position stored = Position.parse(text);
-        if (cursor != null && stored.equals(attempted)) {
+        if (cursor != null && stored.equals(attempted) && !target.isPartial()) {
             written(stored);
         } else if (cursor != null && stored.equals(position)) {
             proceed();
@@ -207,7 +207,7 @@ final class ProjectionWorker<E> {
     private void follow(ProjectionPlanner.Follow plan) {
         cursor = new FeedCursor<>(spec.feed(), shard, plan.after(), spec.feed().pageBytes());
         Position to = Position.at(nextGeneration(), plan.after(), shards, plan.left());
-        if (to.equals(position)) {
+        if (to.equals(position) && !target.isPartial()) {
             notes = notes.withRefused(notes.refused() && plan.after().count() == count);
             adopt(to);
             proceed();

@@ -25,5 +25,13 @@ public interface Target<E> {
     /** Records that the shard has written before, even if the target has no position. It does not block. */
     default void expectEarlierWrites() {}
 
+    /**
+     * Whether {@link #open} has found a part of a batch after the position. Each write but a reset then fails with the
+     * remedy. It does not block.
+     */
+    default boolean isPartial() {
+        return false;
+    }
+
     default void close() {}
 }
