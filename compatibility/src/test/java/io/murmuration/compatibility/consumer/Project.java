@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 final class Project implements AutoCloseable {
     static final String VERSION = System.getProperty("murmuration.version");
     static final Path STAGING = Path.of(System.getProperty("staging.repository"));
+    static final Path TOOL = Path.of(
+                    "../cluster-bootstrap/target/murmuration-cluster-bootstrap-" + VERSION + "-cli.jar")
+            .toAbsolutePath();
     static final Path STARTER = Path.of("../examples/starter");
 
     private final Path directory;
@@ -83,6 +86,19 @@ final class Project implements AutoCloseable {
 
     static String version(String version) {
         return "<version>" + version + "</version>";
+    }
+
+    /** The parent and the plugin that package an executable jar. */
+    static String springBoot(String version) {
+        return """
+                <parent>
+                  <groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId>
+                  <version>%s</version><relativePath/>
+                </parent>
+                <build><plugins><plugin>
+                  <groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId>
+                </plugin></plugins></build>
+                """.formatted(version);
     }
 
     static String importing(String group, String bom, String version) {

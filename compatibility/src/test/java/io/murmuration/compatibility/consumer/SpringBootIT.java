@@ -37,6 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SpringBootIT {
     private static final Path GUIDE = Path.of("../docs/guide/spring-boot.md");
     private static final Path SAMPLE = Path.of("../spring-boot-starter/src/test/java/io/murmuration/spring/sample");
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
     private static final String JAR = "target/consumer-1.jar";
     private static final String TOKEN = "an-admin-token";
     private static final Duration WAIT = Duration.ofMinutes(1);
@@ -78,6 +80,8 @@ final class SpringBootIT {
                 .startsWith("409 ")
                 .contains("problem:rejected", "The amount is negative");
 
+        assertTheToolTakesTheJar(2);
+
         int killed = leader();
         nodes.remove(killed).close();
         int survivor = killed % 3 + 1;
@@ -110,15 +114,7 @@ final class SpringBootIT {
                                 ? Project.dependency(
                                         "org.springframework.boot", "spring-boot-micrometer-tracing-opentelemetry", "")
                                 : ""),
-                """
-                <parent>
-                  <groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId>
-                  <version>%s</version><relativePath/>
-                </parent>
-                <build><plugins><plugin>
-                  <groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId>
-                </plugin></plugins></build>
-                """.formatted(version));
+                Project.springBoot(version));
         project.copy(SAMPLE.resolve("Counter.java"), "src/main/java/Counter.java");
         project.copy(SAMPLE.resolve("CounterApplication.java"), "src/main/java/CounterApplication.java");
         if (boot4) {
@@ -164,6 +160,23 @@ final class SpringBootIT {
                 Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL).matcher(Files.readString(GUIDE));
         assertThat(block.find()).as("a block of %s in the guide", language).isTrue();
         return block.group(1);
+    }
+
+    private void assertTheToolTakesTheJar(int n) throws Exception {
+        ProcessBuilder export = project.command(List.of(
+                JAVA,
+                "-jar",
+                Project.TOOL.toString(),
+                "export",
+                "--out=counter.jsonl",
+                "--url=http://127.0.0.1:" + ports.get(n + 5),
+                "--class-path=" + JAR,
+                "--definition=io.murmuration.spring.sample.CounterApplication.counter"));
+        export.environment().put("MURMURATION_ADMIN_TOKEN", TOKEN);
+        try (Child tool = new Child(export)) {
+            tool.awaitExit(0);
+        }
+        assertThat(project.resolve("counter.jsonl")).content().contains("{\"value\":5}");
     }
 
     private void assertObservable(int n) throws Exception {
@@ -254,7 +267,7 @@ final class SpringBootIT {
 
     private Child start(int n, boolean bootstrap, String... more) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                JAVA,
                 "-Xmx256m",
                 "-jar",
                 JAR,
