@@ -48,6 +48,10 @@ final class JsonEntities {
     /** Reads a file that it has recognized. An entity's origin is its first line, added to the file's. */
     void readInto(Item.Sink sink, long origin) throws IOException {
         FileOptions options = columns.options;
+        if (in.beginning.isEmpty() && options.format != Format.JSON) {
+            throw CommandException.unusable(in.file + " is empty, as after a query that has failed."
+                    + " If it is the JSON of an empty table, pass " + options.advice("--format", "json") + ".");
+        }
         Format format = start.group("quoted") != null || start.group().contains("\"[")
                 ? Format.CSV
                 : options.format == Format.TEXT ? Format.TEXT : Format.JSON;

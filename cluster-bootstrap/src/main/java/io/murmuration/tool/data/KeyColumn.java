@@ -95,7 +95,7 @@ final class KeyColumn {
 
     /** {@code isNumber} says whether the column also fills a field with a whole number. */
     String read(String column, String text, boolean isNumber, boolean typed) {
-        boolean keepsZeros = role != Role.ENTITY && DIGITS.matcher(text).matches();
+        boolean keepsZeros = role == Role.ROW && DIGITS.matcher(text).matches();
         String key = isNumber && !keepsZeros && !text.isBlank()
                 ? CellText.whole(text.strip()).toString()
                 : text;

@@ -138,6 +138,9 @@ final class ValueField {
 
     /** Takes a cell, or PostgreSQL's text for a part of one. */
     String fromText(@Nullable String text, String where) {
+        if ("".equals(text) && mayBeEmpty() && !isText()) {
+            warn("has \"\", which was read as an empty value. For a missing one, write an empty cell or null.");
+        }
         if (text == null) {
             return missing(where);
         } else if (shape == Shape.SCALAR || isText()) {

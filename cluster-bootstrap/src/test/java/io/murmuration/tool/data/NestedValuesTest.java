@@ -106,6 +106,16 @@ final class NestedValuesTest extends DataFiles {
     }
 
     @Test
+    void anEmptyFileOrStringIsNotTakenForDataSilently() throws IOException {
+        assertThatThrownBy(() -> read("", "")).hasMessageContainingAll("is empty", "--format json");
+        assertThat(read("--format json", "").values()).isEmpty();
+        assertThat(read("", "id,tags\n1,''").warnings())
+                .singleElement()
+                .asString()
+                .contains("empty value");
+    }
+
+    @Test
     void aSetWarnsOfWhatItDrops() throws IOException {
         assertThat(read("", "{'id':1,'tags':{'a':['b','b']}}").warnings())
                 .singleElement()

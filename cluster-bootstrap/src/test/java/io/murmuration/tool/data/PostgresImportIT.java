@@ -240,7 +240,11 @@ final class PostgresImportIT extends DataFiles {
         for (Sample sample : EXACT) {
             check(sample, read.get(Integer.toString(EXACT.indexOf(sample))));
         }
-        Imported empty = read(writer.command(), query + " where false", writer.options());
+        Path none = psql(writer.command(), query + " where false");
+        Imported empty = Imported.from(
+                application,
+                Imported.options(Files.size(none) == 0 ? "--format json" : writer.options()),
+                none.toString());
         assertThat(empty.values()).isEmpty();
         assertThat(empty.warnings()).singleElement().asString().contains("is empty");
     }

@@ -111,6 +111,12 @@ final class SeveralFilesTest extends DataFiles {
     }
 
     @Test
+    void aNumericOwnerLosesItsZerosLikeTheKeyOfItsEntity() throws IOException {
+        assertThat(read("--owner id", "orders=" + file("key,id,cents\na,007,1")).values())
+                .containsOnlyKeys("7/a");
+    }
+
+    @Test
     void aTableMayHaveTheNameOfAKind() throws IOException {
         assertThat(read("", "table:products=" + file("id,customer,stars\n1,a,4"))
                         .values())
