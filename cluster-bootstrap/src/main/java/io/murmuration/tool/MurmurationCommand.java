@@ -138,7 +138,14 @@ public final class MurmurationCommand implements Runnable {
         CommandLine root = new CommandLine(new MurmurationCommand());
         IParameterExceptionHandler usage = root.getParameterExceptionHandler();
         return root.setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionStrategy(MurmurationCommand::executeIntact)
+                .setExecutionStrategy(parsed -> {
+                    ClassLoader own = Thread.currentThread().getContextClassLoader();
+                    try {
+                        return executeIntact(parsed);
+                    } finally {
+                        Thread.currentThread().setContextClassLoader(own); // --class-path replaces it.
+                    }
+                })
                 .setParameterExceptionHandler((thrown, arguments) -> {
                     // The value of an unknown option would otherwise be reported as an invalid parameter.
                     List<String> unknown = thrown.getCommandLine().getUnmatchedArguments();

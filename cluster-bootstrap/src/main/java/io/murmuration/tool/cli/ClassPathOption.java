@@ -22,7 +22,10 @@ public final class ClassPathOption {
                     + " (default: CLASSPATH).")
     private @Nullable String given;
 
-    /** Prefers the tool's own classes, so that it uses the library versions that it was tested with. */
+    /**
+     * Prefers the tool's own classes, so that it uses the library versions that it was tested with. It also becomes the
+     * context class loader for the rest of the command, because application code finds its resources through that.
+     */
     public ClassLoader loader() {
         String path = given != null ? given : System.getenv().getOrDefault("CLASSPATH", "");
         List<URL> urls = new ArrayList<>();
@@ -37,7 +40,9 @@ public final class ClassPathOption {
                 }
             }
         }
-        return new URLClassLoader(urls.toArray(URL[]::new), ClassPathOption.class.getClassLoader());
+        ClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), ClassPathOption.class.getClassLoader());
+        Thread.currentThread().setContextClassLoader(loader);
+        return loader;
     }
 
     private static void add(String entry, List<URL> urls) throws IOException {

@@ -80,6 +80,11 @@ final class Application implements AutoCloseable {
                 finalCheck);
     }
 
+    /** Fails if application code has used a Spring bean that was not created. Call it before publishing a result. */
+    void requireNoRefusal() {
+        finalCheck.run();
+    }
+
     Config settings() {
         return system.settings().config();
     }
@@ -182,6 +187,6 @@ final class Application implements AutoCloseable {
     @Override
     public void close() {
         system.terminate();
-        finalCheck.run();
+        requireNoRefusal();
     }
 }

@@ -70,6 +70,7 @@ public final class ExportCommand extends BackupTaker {
             reader.readInto(tally);
             writer.end();
         }
+        application.requireNoRefusal();
         staging.publish(written, target);
         output.line("Wrote %s: %s. Records: %s.", out, reader.layout().describe(), tally.text());
         output.document(Output.object()

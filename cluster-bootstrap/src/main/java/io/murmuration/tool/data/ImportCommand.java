@@ -106,6 +106,7 @@ public final class ImportCommand implements Callable<Integer> {
             }
             List<String> warnings = new ArrayList<>(files.warnings());
             warnings.addAll(builder.writeTo(built));
+            application.requireNoRefusal();
             staging.publish(built, out);
             report(layout, tally, warnings);
         }

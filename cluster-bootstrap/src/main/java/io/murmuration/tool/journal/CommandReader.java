@@ -11,6 +11,7 @@ import io.murmuration.core.model.Codec.CodecException;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.request.OmittedCommand;
 import io.murmuration.pekko.PekkoInternals;
+import io.murmuration.tool.cli.CommandException;
 import io.murmuration.tool.cli.SpringBridge;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -76,13 +77,22 @@ final class CommandReader implements AutoCloseable {
     /** Starts serialization. If the application's configuration is unusable, prints a note and uses the defaults. */
     static CommandReader open(ClassLoader loader, PrintWriter notes) {
         try {
-            Config properties = new SpringBridge(loader).load(null).settings();
+            Config properties = springProperties(loader, notes);
             return started(properties.withFallback(ConfigFactory.load(loader)), loader);
         } catch (Exception | LinkageError e) {
             // Scala throws checked exceptions without declaring them, for example for a missing class.
             notes.println("The application's configuration cannot be loaded (" + e.getMessage()
                     + "), so commands that need its serializers are shown as bytes.");
             return started(ConfigFactory.defaultReference(), loader);
+        }
+    }
+
+    private static Config springProperties(ClassLoader loader, PrintWriter notes) {
+        try {
+            return new SpringBridge(loader).load(null).settings();
+        } catch (CommandException refused) {
+            notes.println(refused.getMessage() + " Only application.conf is used to decode the commands.");
+            return ConfigFactory.empty();
         }
     }
 

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.Group;
 import io.murmuration.machine.StateMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -12,11 +14,23 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 final class DefinitionOptionsTest {
+
+    private final ClassLoader own = Thread.currentThread().getContextClassLoader();
+
+    @AfterEach
+    void restoreTheClassLoader() {
+        Thread.currentThread().setContextClassLoader(own);
+    }
+
+    static Group<?> configured() {
+        return Group.of(ConfigFactory.load().getString("first"), Purses.machine());
+    }
 
     static StateMachine<?> broken() {
         throw new IllegalStateException("It has no fold.");
@@ -42,7 +56,7 @@ final class DefinitionOptionsTest {
                         "first = own".getBytes(UTF_8))));
 
         try (Application application = optionsFor(jar).load()) {
-            assertThat(application.settings().getString("first")).isEqualTo("own");
+            assertThat(application.layout().name()).isEqualTo("own");
             assertThat(application.settings().getString("second")).isEqualTo("library");
         }
     }
@@ -59,7 +73,9 @@ final class DefinitionOptionsTest {
 
     private static DefinitionOptions optionsFor(Path jar) {
         return CommandLine.populateCommand(
-                new DefinitionOptions(), "--class-path=" + jar, "--definition=" + Purses.class.getName() + ".machine");
+                new DefinitionOptions(),
+                "--class-path=" + jar,
+                "--definition=" + DefinitionOptionsTest.class.getName() + ".configured");
     }
 
     private static byte[] zip(Map<String, byte[]> files) throws IOException {

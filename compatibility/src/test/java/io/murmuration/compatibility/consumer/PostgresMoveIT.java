@@ -187,7 +187,7 @@ final class PostgresMoveIT {
         String block = steps.remove();
         assertThat(block).contains(expected);
         int start = block.indexOf(START);
-        run(start < 0 ? block : block.substring(0, start));
+        run(start < 0 ? block : block.substring(0, start) + "true"); // It ends in &&.
         if (start >= 0) {
             node = shell("exec " + block.substring(start).strip() + " --server.port=" + web
                     + " --pekko.management.http.port=" + management + " --spring.datasource.url=" + SERVER + "/"
