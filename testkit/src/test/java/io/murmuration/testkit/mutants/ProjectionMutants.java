@@ -22,8 +22,7 @@ final class ProjectionMutants {
                         .caughtBy("TARGET_KEPT"),
                 Mutant.of("refusing target is reset", SOURCE, "a stale target becomes an empty one")
                         .patch(PLANNER, "notes.refused() &&", "false &&")
-                        .withFaults(FEED + "CRASH")
-                        .caughtBy("TARGET_KEPT"),
+                        .caughtByUnitTest(RULES + "aTargetThatHasRefusedAnEventIsNotReset"),
                 Mutant.of("offsets name no group", SOURCE, "a lost offset seems only trimmed")
                         .patch("core/apply/feed/FeedRows.java", "history.excludes(after, end)", "false")
                         .caughtByUnitTest(RULES + "anOffsetNamesItsHistoryAfterItsEventIsGone"),
