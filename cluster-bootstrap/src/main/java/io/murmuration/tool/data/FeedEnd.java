@@ -24,6 +24,11 @@ final class FeedEnd {
     /** By old shard. */
     private final Map<Integer, List<Item.Projection>> projections = new HashMap<>();
 
+    /** The offsets of those projections, unless their events were dropped. */
+    private final Map<Place, FeedOffset> offsets = new HashMap<>();
+
+    private record Place(int shard, long count) {}
+
     private boolean hadEvents;
     private boolean resharded;
 
@@ -39,17 +44,19 @@ final class FeedEnd {
             }
             return true;
         }
-        if (!reshards || !(item instanceof Item.FeedStart || item instanceof Item.Event)) {
+        if (!(item instanceof Item.FeedStart || item instanceof Item.Event)) {
             return false;
         }
         FeedOffset offset = item instanceof Item.Event event ? event.offset() : ((Item.FeedStart) item).offset();
         for (Item.Projection projection : projections.getOrDefault(shard, List.of())) {
-            if (projection.count() < offset.count()) {
+            if (projection.count() == offset.count()) {
+                offsets.put(new Place(shard, offset.count()), offset);
+            } else if (reshards && projection.count() < offset.count()) {
                 lags(projection, shard);
             }
         }
-        hadEvents |= offset.count() > 0;
-        return true;
+        hadEvents |= reshards && offset.count() > 0;
+        return reshards;
     }
 
     private void lags(Item.Projection projection, int shard) {
@@ -62,14 +69,17 @@ final class FeedEnd {
 
     /**
      * An offset in the target normally says all. But only its record shows that a projection has the state of a shard
-     * without events, or that a later resharding would lose its events.
+     * without events, or that one without the state would lose events in a resharding, or with its offset.
      */
     private void keepRecords(NewShard shard) {
         long end = shard.feed == null ? 0 : shard.feed.count();
         projections.getOrDefault(shard.number, List.of()).stream()
-                .filter(each -> each.loadsState() ? end == 0 && each.count() == 0 : each.count() < end)
+                .filter(each -> each.loadsState() ? end == 0 && each.count() == 0 : each.count() <= end)
                 .filter(each -> !retired.contains(each.name()))
-                .map(each -> FeedLoader.reached(each.name(), each.count(), each.loadsState()))
+                .map(each -> FeedLoader.reached(
+                        each.name(),
+                        offsets.getOrDefault(new Place(shard.number, each.count()), new FeedOffset(each.count(), 0)),
+                        each.loadsState()))
                 .forEach(row -> shard.add(row.key(), row.value()));
     }
 

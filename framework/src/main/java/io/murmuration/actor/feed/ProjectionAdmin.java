@@ -46,12 +46,13 @@ public record ProjectionAdmin(FeedAccess access, Duration timeout) {
 
     /** Like {@link #change}, but lets the shards that have stopped, or may be about to, continue with their target. */
     public CompletableFuture<Void> resume(String name, int only, boolean acceptsGap) {
+        boolean alone = only >= 0 || access.shards() == 1;
         Request request = acceptsGap ? Request.ACCEPT_GAP : Request.RESUME;
         return inShards(
                 name,
                 only,
                 (view, known) -> whyNoResume(known, acceptsGap),
-                shard -> resumeShard(name, shard, request, RESUME_ATTEMPTS));
+                shard -> resumeShard(name, shard, request, alone, RESUME_ATTEMPTS));
     }
 
     private static @Nullable String whyNoResume(ProjectionRecord known, boolean acceptsGap) {
@@ -64,11 +65,15 @@ public record ProjectionAdmin(FeedAccess access, Duration timeout) {
                 : null;
     }
 
-    /** Takes the shard from its owner, so that the next one reads the request. It replaces any pending rebuild. */
-    private CompletionStage<Void> resumeShard(String name, int shard, Request request, int attempts) {
+    /**
+     * Takes the shard from its owner, so that the next one reads the request. Only a request for this shard alone
+     * replaces its pending rebuild.
+     */
+    private CompletionStage<Void> resumeShard(String name, int shard, Request request, boolean alone, int attempts) {
         return view(shard, name)
                 .thenCompose(view -> view.projections().stream()
                         .map(FeedView.Lag::projection)
+                        .filter(known -> alone || known.wanted() <= known.generation())
                         .filter(known -> known.needsOperator()
                                 || known.notes().standing().isUnseen())
                         .map(known -> known.with(known.notes().with(request))
@@ -81,7 +86,7 @@ public record ProjectionAdmin(FeedAccess access, Duration timeout) {
                         .orElseGet(CompletableFuture::allOf))
                 .exceptionallyCompose(
                         failure -> attempts > 1 && FeedCursor.causeOf(failure) instanceof NotAppliedException.Rejected
-                                ? resumeShard(name, shard, request, attempts - 1)
+                                ? resumeShard(name, shard, request, alone, attempts - 1)
                                 : CompletableFuture.failedFuture(failure));
     }
 

@@ -59,7 +59,7 @@ final class ProjectionPlanner {
                     : gap(notes.reached(), "It must start again, but has no onReset function.");
         }
         if (offset == null) {
-            return known.loaded() == 0 ? begin(canRefill()) : withoutPosition();
+            return known.hadPosition() ? withoutPosition() : begin(canRefill());
         }
         if (offset.count() == 0 && !spec.loadsState() && stored.left() == null) {
             // The target has had no event, so it fits every history.
@@ -96,6 +96,10 @@ final class ProjectionPlanner {
             return refill("");
         }
         FeedOffset needed = start.equals(FeedOffset.START) ? start : notes.begun();
+        if (start.equals(FeedOffset.OLDEST) && !resets && !known.failure().isEmpty()) {
+            // A full feed drops its oldest event at any moment, so that counts only if a failure has delayed the start.
+            needed = new FeedOffset(known.count(), 0);
+        }
         if (origin.hasDropped(needed)) {
             return gap(needed, "It cannot begin.");
         }

@@ -165,7 +165,7 @@ public final class ProjectionRunner<E> {
         revision = known.revision();
         idle = unchangedTicks >= HEARTBEAT_TICKS && !free && !known.isBehind(view.end()) ? known : null;
         if (owns(known)) {
-            return lacksBeginning(known) ? claim(known) : run(known, view);
+            return lacksBeginning(known) ? claim(known, view) : run(known, view);
         }
         stopWorker();
         boolean claims = restarted
@@ -173,7 +173,7 @@ public final class ProjectionRunner<E> {
                 || (unchangedTicks >= IDLE_TAKEOVER_TICKS && access.leads(shard))
                 || stillTicks >= (free ? 0 : TAKEOVER_TICKS) + (access.leads(shard) ? 0 : FOLLOWER_TICKS);
         // A handler that hangs would otherwise take one thread after another.
-        return claims && workerEnded.isDone() ? claim(known) : CompletableFuture.completedFuture(false);
+        return claims && workerEnded.isDone() ? claim(known, view) : CompletableFuture.completedFuture(false);
     }
 
     private boolean owns(ProjectionRecord known) {
@@ -189,15 +189,16 @@ public final class ProjectionRunner<E> {
                 && (notes.begun().equals(ProjectionNotes.UNKNOWN) || notes.begunFor() != known.wanted());
     }
 
-    private CompletionStage<Boolean> claim(ProjectionRecord known) {
+    private CompletionStage<Boolean> claim(ProjectionRecord known, FeedView view) {
         ProjectionRecord own = (known.revision() == 0 ? known.with(known.notes()) : known).ownedBy(owner);
         if (!lacksBeginning(known)) {
             return report(own).thenApply(done -> true);
         }
+        long oldest = known.loaded() == 0 ? view.first() : known.count();
         boolean skips = FeedOffset.NEWEST.equals(spec.start()) && known.loaded() == 0;
         return access.readFeed(shard, new FeedQuery.ReadEvents(FeedOffset.NEWEST, 0), FeedCursor.TIMEOUT)
                 .thenCompose(newest -> report(own.with(own.notes().withBegun(newest.after(), own.wanted()))
-                        .withProgress(own.generation(), skips ? newest.end() : own.count(), own.loaded())))
+                        .withProgress(own.generation(), skips ? newest.end() : oldest, own.loaded())))
                 .thenApply(done -> true);
     }
 

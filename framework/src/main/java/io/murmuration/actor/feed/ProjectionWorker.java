@@ -2,6 +2,7 @@ package io.murmuration.actor.feed;
 
 import io.murmuration.Feed;
 import io.murmuration.FeedException;
+import io.murmuration.RemoteClient;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedOrigin;
 import io.murmuration.core.apply.feed.FeedQuery;
@@ -173,13 +174,20 @@ final class ProjectionWorker<E> {
     private void begin(FeedQuery.Presence presence, FeedOrigin origin) {
         ProjectionPlanner.Plan plan =
                 new ProjectionPlanner(spec, shard, report(initial), position, origin).plan(presence);
-        shards = origin.featureLevel() >= FeatureLevel.KEPT_WORK ? spec.feed().shards() : 0;
+        // A group's level does not keep its remote clients from being rolled back.
+        boolean remote = spec.feed().access() instanceof RemoteClient;
+        shards = !remote && origin.featureLevel() >= FeatureLevel.KEPT_WORK
+                ? spec.feed().shards()
+                : 0;
         attempted = null;
         refusals = 0;
         resets = false;
         suspect = false;
         moves = true;
         if (plan instanceof ProjectionPlanner.Stop stop) {
+            if (position.exists() && !report(initial).hadPosition()) {
+                notes = notes.withReached(origin.history().lastFork());
+            }
             awaitOperator(stop);
             return;
         }
@@ -205,6 +213,13 @@ final class ProjectionWorker<E> {
     }
 
     private void follow(ProjectionPlanner.Follow plan) {
+        if (!position.exists() && loaded == 0 && spec.resets()) {
+            spec.log()
+                    .warn(
+                            "[{}] starts without a reset, because the feed could not refill its target. To erase what"
+                                    + " the target already holds, rebuild the projection.",
+                            spec.label(shard));
+        }
         cursor = new FeedCursor<>(spec.feed(), shard, plan.after(), spec.feed().pageBytes());
         Position to = Position.at(nextGeneration(), plan.after(), shards, plan.left());
         if (to.equals(position) && !target.isPartial()) {
@@ -225,7 +240,7 @@ final class ProjectionWorker<E> {
             spec.log().warn("[{}] resets its target ({})", spec.label(shard), plan.why());
             failure.report(plan.why() + " It is being refilled.");
         }
-        if (loaded != 0) {
+        if (report(initial).hadPosition()) {
             target.expectEarlierWrites();
         }
         FeedOffset after = plan.after();

@@ -280,6 +280,34 @@ final class ProjectionRulesTest {
         assertStopped("aX", REBUILD, ACCEPT_GAP);
         rebuild();
         assertCurrent("a");
+
+        runOn(ScriptedShard.imported("b"));
+        target.position = "";
+        shard.run(TICKS);
+        assertStopped("a", REBUILD, ACCEPT_GAP);
+    }
+
+    @Test
+    void theOldestEventIsNotDroppedSilentlyWhileTheTargetIsDown() {
+        shard.publish("a");
+        target.outage = "down";
+        begin(OLDEST, "");
+        shard.dropEvents();
+        target.outage = null;
+        publish("b");
+        assertStopped("", ACCEPT_GAP);
+    }
+
+    @Test
+    void resumingAllShardsLeavesAPendingRebuild() {
+        shard.shards = 2;
+        begin(STATE, "a");
+        undo("X");
+        shard.crash();
+        rebuild();
+        request(shard.admin().resume("p", -1, false));
+        runOn(shard);
+        assertCurrent("a");
     }
 
     @Test

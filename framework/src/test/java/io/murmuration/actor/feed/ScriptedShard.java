@@ -91,6 +91,7 @@ final class ScriptedShard {
         ScriptedShard next = new ScriptedShard(level);
         next.store.replace(store.table());
         next.state = state;
+        next.shards = shards;
         next.millis = millis;
         next.index = index + 1_000;
         next.feed.fork(id, next.index);

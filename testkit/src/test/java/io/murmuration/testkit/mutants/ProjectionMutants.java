@@ -45,7 +45,7 @@ final class ProjectionMutants {
                         .patch(PLANNER, "begin(canRefill())", "begin(true)")
                         .caughtByUnitTest(RULES + "aFirstStartKeepsWhatItCannotRefill"),
                 Mutant.of("lost offset is a first start", SOURCE, "events are doubled")
-                        .patch(PLANNER, "known.loaded() == 0 ?", "true ?")
+                        .patch(PLANNER, "known.hadPosition() ?", "false ?")
                         .caughtByUnitTest(RULES + "aTargetWithoutOffsetAndResetGetsNoEventTwice"),
                 Mutant.of("idle projection polls", SOURCE, "its shard never becomes quiescent")
                         .patch("actor/feed/ProjectionRunner.java", "watch(idle);", "poll();")

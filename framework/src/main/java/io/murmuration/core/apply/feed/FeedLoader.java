@@ -47,10 +47,11 @@ public final class FeedLoader {
         return rowOf(ProjectionRecord.retired(projection));
     }
 
-    /** Records that a projection has had this many events of the feed. */
-    public static Row reached(String projection, long count, boolean loadsState) {
+    /** Records that a projection has had the events up to an offset. */
+    public static Row reached(String projection, FeedOffset offset, boolean loadsState) {
         var rebuilds = loadsState ? ProjectionRecord.Rebuilds.ALWAYS : ProjectionRecord.Rebuilds.NEVER;
-        return rowOf(new ProjectionRecord(projection, 1, 0, "", 0, 0, count, -1, rebuilds, ""));
+        var known = new ProjectionRecord(projection, 1, 0, "", 0, 0, offset.count(), -1, rebuilds, "");
+        return rowOf(known.with(known.notes().withReached(offset)));
     }
 
     private static Row rowOf(ProjectionRecord projection) {

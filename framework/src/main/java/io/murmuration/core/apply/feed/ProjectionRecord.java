@@ -160,6 +160,11 @@ public record ProjectionRecord(
         return owner.substring(owner.indexOf('/') + 1);
     }
 
+    /** Whether any node has seen or written a position in its target. */
+    public boolean hadPosition() {
+        return loaded != 0 || !notes().reached().equals(ProjectionNotes.UNKNOWN);
+    }
+
     /** Whether it has stopped until it is rebuilt, resumed or renamed. */
     public boolean needsOperator() {
         return !failure.isEmpty() && notes().standing().needsOperator();
