@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,12 @@ final class SchemaMoveTest extends DataFiles {
                         .contains("\"alarms\":1", "again");
             }
         }
+    }
+
+    /** A command with --class-path replaces it. */
+    @AfterEach
+    void restoreTheClassLoader() {
+        Thread.currentThread().setContextClassLoader(getClass().getClassLoader());
     }
 
     @Test
