@@ -1,26 +1,138 @@
 package io.murmuration.codec;
 
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
+import java.lang.reflect.Constructor;
+import java.math.BigDecimal;
+import java.util.ArrayDeque;
+import java.util.Currency;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds commands with which to try out a key function. Their values differ from each other.
- *
- * @param position which of the command's scalars holds the key, from 0
+ * Builds commands with which to try out a key function. Where a constructor rejects the plain samples, it looks for
+ * values that pass the usual checks. Not thread-safe.
  */
-public record SampleCommand(Class<?> type, int position) {
+public final class SampleCommand {
+    /** How many different rejections by one constructor are followed up. */
+    private static final int REJECTIONS_MAX = 16;
+
+    private final Class<?> type;
+    private final int position;
+
+    /** For each record in the command, the components to replace. The search runs once, because it is slow. */
+    private final Map<List<Object>, Map<Integer, Object>> replacements = new HashMap<>();
+
+    /** {@code position} says which of the command's scalars holds the key, from 0. */
+    public SampleCommand(Class<?> type, int position) {
+        this.type = type;
+        this.position = position;
+    }
+
     /** Returns null if the type has no such scalar, or rejects the values. */
     public @Nullable Object with(String key) {
-        TypeFactory types = TypeFactory.defaultInstance();
-        int[] seen = {0};
+        Values values = new Values(key);
         try {
-            Object sample = new SampleValues(types, scalar -> seen[0]++ == position ? inPlaceOf(scalar, key) : scalar)
-                    .of(types.constructType(type));
-            return seen[0] > position ? sample : null;
+            Object sample = values.of(TypeFactory.defaultInstance().constructType(type));
+            return values.seen > position ? sample : null;
         } catch (SampleValues.NoSample rejected) {
             return null;
         }
+    }
+
+    private final class Values extends SampleValues {
+        private final String key;
+        private int seen;
+
+        Values(String key) {
+            super(TypeFactory.defaultInstance());
+            this.key = key;
+        }
+
+        @Override
+        Object scalar(Object value) {
+            return seen++ == position ? inPlaceOf(value, key) : value;
+        }
+
+        @Override
+        @Nullable
+        Object component(JavaType declared) {
+            try {
+                return declared.hasRawClass(Currency.class) ? Currency.getInstance("EUR") : of(declared);
+            } catch (NoSample unsupported) {
+                return null;
+            }
+        }
+
+        @Override
+        Object construct(Constructor<?> canonical, @Nullable Object[] values) throws ReflectiveOperationException {
+            return create(
+                    canonical,
+                    values,
+                    replacements.computeIfAbsent(List.of(canonical, seen), any -> search(canonical, values)));
+        }
+
+        /** Keeps a replacement if the constructor then fails in another place, because it may have passed a check. */
+        private Map<Integer, Object> search(Constructor<?> canonical, @Nullable Object[] values) {
+            Set<List<StackTraceElement>> rejections = new HashSet<>();
+            Deque<Map<Integer, Object>> open = new ArrayDeque<>(List.of(Map.of()));
+            while (!open.isEmpty()) {
+                Map<Integer, Object> replaced = open.remove();
+                try {
+                    var unused = create(canonical, values, replaced);
+                    return replaced;
+                } catch (ReflectiveOperationException failed) {
+                    Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+                    if (rejections.size() < REJECTIONS_MAX && rejections.add(List.of(cause.getStackTrace()))) {
+                        addVariants(replaced, values, open);
+                    }
+                }
+            }
+            return Map.of();
+        }
+
+        private void addVariants(
+                Map<Integer, Object> replaced, @Nullable Object[] values, Deque<Map<Integer, Object>> open) {
+            for (int at = 0; at < values.length; at++) {
+                for (Object other : alternatives(values[at])) {
+                    // Two equal fields would make different key functions agree.
+                    if (!key.equals(String.valueOf(values[at])) && !replaced.containsValue(other)) {
+                        Map<Integer, Object> variant = new HashMap<>(replaced);
+                        variant.put(at, other);
+                        open.add(variant);
+                    }
+                }
+            }
+        }
+    }
+
+    private static Object create(Constructor<?> canonical, @Nullable Object[] values, Map<Integer, Object> replaced)
+            throws ReflectiveOperationException {
+        @Nullable Object[] arguments = values.clone();
+        replaced.forEach((at, value) -> arguments[at] = value);
+        return canonical.newInstance(arguments);
+    }
+
+    private static List<?> alternatives(@Nullable Object value) {
+        if (value instanceof String text) {
+            int n = text.hashCode();
+            return List.of(
+                    text + "@example.com", new UUID(n, n).toString(), "1" + n, "10000000" + n, "EUR", "USD", "US");
+        } else if (value instanceof Long n) {
+            return List.of(n * 100, n * 10_000, -n, 1L);
+        } else if (value instanceof Integer n) {
+            return List.of(n * 100, n + 2_000, -n, 1);
+        } else if (value instanceof BigDecimal n) {
+            return List.of(n.movePointRight(2), n.movePointLeft(2));
+        }
+        return value instanceof Double n ? List.of(n * 100, n / 100) : List.of();
     }
 
     private static Object inPlaceOf(Object scalar, String key) {

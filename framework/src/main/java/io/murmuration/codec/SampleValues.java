@@ -37,27 +37,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.LongFunction;
-import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a sample of a type, with every component filled, to check that the type survives encoding. Successive scalar
  * values differ, because a record may reject equal ones, such as a transfer from an account to itself. Not thread-safe.
  */
-final class SampleValues {
+class SampleValues {
     private static final Map<Class<?>, LongFunction<Object>> PLAIN = plain();
 
     private final TypeFactory factory;
     private final Deque<Class<?>> under = new ArrayDeque<>();
-    private final UnaryOperator<Object> scalars;
     private long count;
 
     SampleValues(TypeFactory factory) {
-        this(factory, UnaryOperator.identity());
-    }
-
-    /** Passes each scalar through a function, which may replace it. */
-    SampleValues(TypeFactory factory, UnaryOperator<Object> scalars) {
-        this.scalars = scalars;
         this.factory = factory;
     }
 
@@ -85,7 +78,7 @@ final class SampleValues {
         Class<?> raw = type.getRawClass();
         LongFunction<Object> plain = PLAIN.get(raw);
         if (plain != null) {
-            return scalars.apply(plain.apply(++count));
+            return scalar(plain.apply(++count));
         }
         if (raw.isEnum()) {
             return constant(raw);
@@ -111,6 +104,21 @@ final class SampleValues {
             return recordOf(type);
         }
         throw new NoSample("Cannot build a sample of " + type.toCanonical() + ".");
+    }
+
+    // A subclass may choose other values in these three steps.
+
+    Object scalar(Object value) {
+        return value;
+    }
+
+    @Nullable
+    Object component(JavaType type) throws NoSample {
+        return of(type);
+    }
+
+    Object construct(Constructor<?> canonical, @Nullable Object[] values) throws ReflectiveOperationException {
+        return canonical.newInstance(values);
     }
 
     private static Object constant(Class<?> type) throws NoSample {
@@ -177,14 +185,14 @@ final class SampleValues {
         under.push(raw);
         try {
             RecordComponent[] components = raw.getRecordComponents();
-            Object[] values = new Object[components.length];
+            @Nullable Object[] values = new Object[components.length];
             for (int i = 0; i < components.length; i++) {
-                values[i] = of(factory.resolveMemberType(components[i].getGenericType(), type.getBindings()));
+                values[i] = component(factory.resolveMemberType(components[i].getGenericType(), type.getBindings()));
             }
             Constructor<?> canonical = raw.getDeclaredConstructor(
                     Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
             canonical.setAccessible(true);
-            return canonical.newInstance(values);
+            return construct(canonical, values);
         } catch (InvocationTargetException e) {
             throw new NoSample(raw.getName() + " rejected the sample values: " + e.getCause(), e);
         } catch (ReflectiveOperationException | RuntimeException e) {

@@ -198,7 +198,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
                 ? 0
                 : rule.shardOf(entity, from, item instanceof Item.Cell)
                         .orElseThrow(() -> CommandException.unusable("The shard of the entity "
-                                + Printable.quoted(entity) + " is unknown. " + rule.refusal()));
+                                + Printable.quoted(entity) + " is unknown. " + rule.refusal(entity)));
     }
 
     /** The key of the entity that an item belongs to, or null if that is unknown. */

@@ -18,6 +18,10 @@ final class ExportedShards {
 
     private final @Nullable ShardedGroup<?> service;
     private final int shards;
+    private final boolean declared;
+
+    /** Whether only the lines' shards can reveal own routing, because neither the definition nor the export tells. */
+    private boolean onlyEvidence;
 
     /** Only for own routing in an export without checksums, such as one from 0.4.0. */
     private @Nullable EntityPlacement unmarked;
@@ -25,11 +29,13 @@ final class ExportedShards {
     ExportedShards(Application application, Layout layout) {
         service = application.hasEntities() && layout.isSharded() ? application.service(layout) : null;
         shards = layout.groups();
+        Layout own = application.layout();
+        declared = own != null && own.isSharded();
     }
 
     void markSource(ObjectNode meta) {
-        if (service != null && !service.routesByEntityKey()) {
-            meta.put("ownRouting", true);
+        if (service != null) {
+            meta.put("ownRouting", !service.routesByEntityKey());
         }
     }
 
@@ -41,14 +47,18 @@ final class ExportedShards {
     }
 
     void readSource(ExportLine source) {
-        if (service != null && !service.routesByEntityKey() && !source.has("meta.ownRouting")) {
+        onlyEvidence = service != null && !declared && !source.has("meta.ownRouting");
+        if (service != null
+                && !service.routesByEntityKey()
+                && !source.at("meta.ownRouting").asBoolean()) {
             unmarked = new EntityPlacement(service, shards, false);
         }
     }
 
     /** The shard of a line, or {@link Item#NO_SHARD} if only its key can tell. */
     int of(ExportLine line, Item item) {
-        if (item instanceof Item.Cell && !(line.has("shard") && (unmarked != null || line.has("meta.placed")))) {
+        if (item instanceof Item.Cell
+                && !(line.has("shard") && (onlyEvidence || unmarked != null || line.has("meta.placed")))) {
             return Item.NO_SHARD;
         }
         int shard = (int) line.number("shard", 0, shards - 1L);
@@ -56,7 +66,8 @@ final class ExportedShards {
             return shard;
         }
         String key = line.text("key");
-        boolean trusted = line.at("meta.placed").asText().equals(checksumOf(shard, key))
+        boolean trusted = onlyEvidence
+                || line.at("meta.placed").asText().equals(checksumOf(shard, key))
                 || (unmarked != null
                         && unmarked.shardOf(key, Item.NO_SHARD, true).isEmpty());
         return trusted ? shard : Item.NO_SHARD;

@@ -83,7 +83,7 @@ final class OwnRoutingTest extends DataFiles {
     }
 
     private Path asOfRelease4(Path export) throws IOException {
-        return edited(export, ",?\"(ownRouting\":true|placed\":\"\\w+\")", "");
+        return edited(export, ",?\"(ownRouting\":\\w+|placed\":\"\\w+\")", "");
     }
 
     @Test
@@ -148,6 +148,29 @@ final class OwnRoutingTest extends DataFiles {
             for (boolean asJson : List.of(false, true)) {
                 assertThatThrownBy(() -> move(bare, backup, layout(3), asJson))
                         .hasMessageContaining("Name the ShardedGroup");
+            }
+            Path old = asOfRelease4(export(BY_TENANT, backup));
+            assertThatThrownBy(() -> importAs(bare, old, layout(3))).hasMessageContaining("Name the ShardedGroup");
+        }
+    }
+
+    @Test
+    void theMachineAlonePlacesWhatWasRoutedByItsKey() throws IOException {
+        try (Application bare = start(MACHINE)) {
+            FoldedService before = new FoldedService(bare, layout(3), new Random(1));
+            before.ask(before.shardOf("ann"), "key", deposit(0, 100));
+            Path export = export(bare, before.backUp(next()));
+            assertThat(export(bare, importAs(bare, asOfRelease4(export), layout(3))))
+                    .hasSameTextualContentAs(export);
+
+            String other = deposit((before.shardOf("ann") + 1) % 3, 0).tenant();
+            Path renamed = edited(export, "\"ann\"", '"' + other + '"');
+            Path advised = edited(asOfRelease4(renamed), "(\"(?:entity|row)\"),\"shard\":\\d", "$1");
+            for (Path each : List.of(renamed, advised)) {
+                FoldedService after =
+                        new FoldedService(bare, layout(3), new Random(2)).restore(importAs(bare, each, layout(3)));
+                assertThat(after.ask(after.shardOf(other), null, new Deposit("t", other, 0)))
+                        .isEqualTo(100L);
             }
         }
     }

@@ -53,10 +53,17 @@ public final class EntityPlacement {
     }
 
     /** Why {@link #shardOf} has returned nothing, and the remedy. */
-    public String refusal() {
+    public String refusal(String key) {
+        if (!assumed && probe.of(key) == RoutingProbe.Verdict.UNKNOWN) {
+            return "The service has a key function of its own, which cannot be tried out, because the commands reject"
+                    + " all sample values. If it returns the entity's key, define the service with"
+                    + " ShardedGroup.of(name, machine, settings), or name its StateMachine in --definition and pass"
+                    + " --shards. Otherwise, keep the number of shards, and create other entities with commands.";
+        }
         return assumed
                 ? "It is not in the shard of its key, so the service has a key function of its own. Name the"
-                        + " ShardedGroup in --definition."
+                        + " ShardedGroup in --definition. If you have added or changed this line of an export instead,"
+                        + " remove its field \"shard\"."
                 : "The service routes commands by a key function of its own, so an entity can only stay in the"
                         + " shard that it had. Keep the number of shards, and create other entities with commands."
                         + " Or route by the entity's key, with ShardedGroup.of(name, machine, settings).";

@@ -7,8 +7,11 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.sharding.ShardSettings;
 import io.murmuration.sharding.ShardedGroup;
+import java.util.Currency;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -23,7 +26,7 @@ final class EntityPlacementTest {
     /** No sample of it can be built. */
     record Checked(String account, String currency) implements Command<Long> {
         Checked {
-            if (!currency.equals("EUR")) {
+            if (!currency.equals("gold")) {
                 throw new IllegalArgumentException(currency);
             }
         }
@@ -94,5 +97,35 @@ final class EntityPlacementTest {
         assertThat(placement.shardOf("ann", home, true)).hasValue(service.shardOf("ann"));
         assertThat(placement.shardOf("ann", 1 - home, true)).isEmpty();
         assertThat(placement.shardOf("ann", NONE, true)).isEmpty();
+        assertThat(placement.refusal("ann")).contains("cannot be tried out", "name its StateMachine");
+    }
+
+    record Id(String text) {
+        Id {
+            var unused = UUID.fromString(text);
+        }
+    }
+
+    record Payment(Id tenant, Id account, String currency, String mail, long cents, Locale language)
+            implements Command<Long> {
+        Payment {
+            var unused = Currency.getInstance(currency);
+            Objects.checkIndex(mail.indexOf('@'), mail.length());
+            Objects.checkIndex(99, cents);
+        }
+    }
+
+    @Test
+    void commandsThatCheckTheirValuesAreTriedOutToo() {
+        Function<Payment, String> account = each -> each.account().text();
+        ShardedGroup<?> same = service(Payment.class, account, account);
+        var byAccount = new EntityPlacement(same, 4, false);
+        var byTenant = new EntityPlacement(
+                service(Payment.class, account, each -> each.tenant().text()), 4, false);
+        for (int n = 0; n < 20; n++) {
+            String key = new UUID(7, n).toString();
+            assertThat(byAccount.shardOf(key, NONE, true)).hasValue(same.shardOf(key));
+            assertThat(byTenant.shardOf(key, NONE, true)).isEmpty();
+        }
     }
 }
