@@ -11,6 +11,9 @@ final class SqlDates {
 
     static void chooseTimeZone(Application application) {
         if (TimeZone.getDefault().getRawOffset() < 0 && application.json.mayContain("java.sql.Date")) {
+            System.err.println("The tool uses the time zone UTC, because a java.sql.Date would lose a day in "
+                    + TimeZone.getDefault().getID()
+                    + ". If a fold or migration uses the default zone, set TZ to that of the nodes.");
             TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
         }
     }
