@@ -45,7 +45,8 @@ public interface GroupClient {
      * or a client has found the members. Requests need not wait for it.
      *
      * @return a stage that fails with an {@link IllegalStateException} if the group is stopped on this node first, or
-     *     cannot serve because the deployed release cannot use its stored data
+     *     cannot serve because the deployed release cannot use its stored data. It also fails while a restored service
+     *     of this name has not been started
      * @since 0.3.0
      */
     default CompletionStage<Void> ready() {

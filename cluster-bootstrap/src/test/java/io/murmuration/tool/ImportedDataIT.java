@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -55,9 +57,7 @@ final class ImportedDataIT {
     @TempDir
     private Path root;
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anEmptyNamesakeWaitsUntilTheRestoredOneHasStarted(boolean sharded) throws IOException {
+    private void restore(boolean sharded, String... members) throws IOException {
         Path file = Files.writeString(root.resolve("accounts.csv"), "id,cents\nann,1250\n");
         Path backup = root.resolve("backup");
         CommandRun.of(
@@ -68,12 +68,59 @@ final class ImportedDataIT {
                         "--definition",
                         getClass().getName() + (sharded ? ".SERVICE" : ".GROUP"))
                 .exits(0);
-        CommandRun.of("restore", backup, "--data-dir", root.resolve("n1"), "--node=n1", "--members=n1")
-                .exits(0);
+        for (String node : members) {
+            CommandRun.of(
+                            "restore",
+                            backup,
+                            "--data-dir",
+                            root.resolve(node),
+                            "--node",
+                            node,
+                            "--members",
+                            String.join(",", members))
+                    .exits(0);
+        }
+    }
+
+    @Test
+    void oneMemberOfThreeHoldsBackTheServiceUntilItHasStartedTheRestoredGroup() throws IOException {
+        restore(false, "n1", "n2", "n3");
+        try (AdminNodes nodes = new AdminNodes(root, "n1,n2,n3")) {
+            List<MurmurationNode> all = Stream.of("n1", "n2", "n3")
+                    .map(name -> nodes.start(name, nodes.seedOption()))
+                    .toList();
+            var services = all.stream().map(node -> node.start(SERVICE)).toList();
+            GroupClient restored = all.get(0).start(GROUP);
+            all.get(1).start(GROUP);
+            var patient = services.get(0).ready();
+            requireRefusal(services.get(2));
+            requireRefusal(services.get(2));
+            assertThat(patient).isNotDone();
+
+            all.get(2).start(GROUP);
+            result(patient);
+            result(services.get(2).ready());
+            assertThat(result(restored.ask(new Deposit("t", "ann", 0), LONG))).isEqualTo(1250);
+        }
+    }
+
+    private static void requireRefusal(GroupClient empty) {
+        assertThat(empty.ready())
+                .failsWithin(LONG)
+                .withThrowableThat()
+                .withCauseInstanceOf(IllegalStateException.class)
+                .withMessageContaining("If the data is meant for it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEmptyNamesakeWaitsUntilTheRestoredOneHasStarted(boolean sharded) throws IOException {
+        restore(sharded, "n1");
         try (AdminNodes nodes = new AdminNodes(root, "n1")) {
             MurmurationNode node = nodes.start("n1", nodes.seedOption());
             GroupClient empty = sharded ? node.start(GROUP) : node.start(SERVICE);
             nodes.awaitFinding("n1", "holds the restored " + (sharded ? "sharded service" : "group") + " bank");
+            requireRefusal(empty);
             var early = empty.ask(new Deposit("t", "ann", 0), LONG);
             if (empty instanceof RoutedService service) {
                 await().atMost(LONG).until(service::awaitsCreation);
@@ -83,6 +130,7 @@ final class ImportedDataIT {
             assertThat(early).isNotDone();
 
             GroupClient restored = sharded ? node.start(SERVICE) : node.start(GROUP);
+            result(empty.ready());
             assertThat(result(restored.ask(new Deposit("t", "ann", 0), LONG))).isEqualTo(1250);
             assertThat(result(early)).isZero();
         }

@@ -4,13 +4,18 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import io.murmuration.Group;
 import io.murmuration.Murmuration;
+import io.murmuration.actor.group.RestoredNamesake;
 import io.murmuration.bootstrap.MurmurationNode;
+import io.murmuration.bootstrap.NodeStartException;
 import io.murmuration.bootstrap.tls.NodeTls;
 import io.murmuration.bootstrap.tls.TlsSettings;
+import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.Sharding;
 import io.murmuration.spring.settings.EnvironmentSettings;
 import java.util.List;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -63,6 +68,23 @@ public final class MurmurationAutoConfiguration {
     @ConditionalOnMissingBean
     MurmurationNode murmurationNode(NodeOwner owner) {
         return owner.node();
+    }
+
+    /** The application would otherwise start, and never become ready. */
+    @Bean
+    SmartInitializingSingleton murmurationRestoredDataCheck(
+            MurmurationNode node, ObjectProvider<Group<?>> groups, ObjectProvider<ShardedGroup<?>> services) {
+        return () -> {
+            if (node.system().settings().config().getBoolean("murmuration.bootstrap.storage")) {
+                List<String> names = Stream.concat(
+                                groups.stream().map(Group::name),
+                                services.stream().map(service -> service.name() + RestoredNamesake.PLACEMENT))
+                        .toList();
+                RestoredNamesake.among(node.system(), names).ifPresent(why -> {
+                    throw new NodeStartException("The node cannot start: " + why, new IllegalStateException(why));
+                });
+            }
+        };
     }
 
     @Bean

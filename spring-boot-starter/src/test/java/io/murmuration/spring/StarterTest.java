@@ -11,13 +11,21 @@ import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.bootstrap.NodeConfig;
+import io.murmuration.bootstrap.NodeStartException;
+import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.Peer;
+import io.murmuration.core.model.Predecessors;
+import io.murmuration.core.model.RestorePoint;
+import io.murmuration.core.model.storage.SuccessorRecords;
 import io.murmuration.http.HttpApi;
+import io.murmuration.persistence.OfflineStorage;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.ShardedService;
 import io.murmuration.spring.sample.Counter;
 import io.murmuration.spring.sample.CounterApi;
 import io.murmuration.spring.test.MurmurationTest;
 import io.murmuration.testkit.jvm.FreePorts;
+import io.murmuration.tool.recovery.SuccessorWriter;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -29,6 +37,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -139,6 +148,35 @@ final class StarterTest {
         }
         assertThat(data).doesNotExist();
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @EnableAutoConfiguration
+    static class Namesake {
+        @Bean
+        ShardedGroup<Accounts> service() {
+            return Accounts.sharded("counter", 1);
+        }
+    }
+
+    @Import(OneGroup.class)
+    static class BothNamesakes extends Namesake {}
+
+    @Test
+    void failsToStartAServiceBesideARestoredGroupThatItDoesNotRun() throws IOException {
+        // The group waits for n2, so it needs no snapshot.
+        var point = new RestorePoint(1, new EntryId(1_000, 2), List.of("n1", "n2"), 0, Predecessors.NONE);
+        try (OfflineStorage storage = OfflineStorage.create(directory, "n1")) {
+            new SuccessorWriter(storage, "counter", "n1")
+                    .append(SuccessorRecords.restored(point, new Peer("n1", UUID.randomUUID())));
+            storage.complete();
+        }
+
+        assertThatThrownBy(() -> run(Namesake.class).close())
+                .isInstanceOf(NodeStartException.class)
+                .hasMessageContainingAll("restored group counter", "--shards");
+        try (ConfigurableApplicationContext context = run(BothNamesakes.class)) {
+            assertThat(context.getBean(ShardedService.class).ready()).succeedsWithin(WAIT);
+        }
     }
 
     @Import(CounterApi.class)

@@ -17,6 +17,7 @@ import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.FromCaller;
 import io.murmuration.machine.internal.RefusalCause;
+import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.internal.ValueCodec;
 import io.murmuration.spi.CallObserver;
 import java.time.Duration;
@@ -109,6 +110,9 @@ public sealed class GatewayClient implements GroupClient, FeedAccess, DataAccess
 
     /** A member with a suitable release must keep running, because the rollback of the others needs its vote. */
     private boolean endsTheWait(String failure) {
+        if (this instanceof GatewayReplica<?> && failure.contains(Refusals.RESTORED_NAMESAKE)) {
+            return true;
+        }
         return RefusalCause.of(failure) == RefusalCause.INCOMPATIBLE_RELEASE
                 && (!(this instanceof GatewayReplica<?>)
                         || failure.startsWith(IncompatibleReleases.subject(settings.node())));

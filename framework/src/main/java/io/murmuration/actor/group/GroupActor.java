@@ -56,7 +56,12 @@ public final class GroupActor implements ReplicaLifecycle.Host {
     private GroupActor(GroupContext context, StartMode mode, DeletionProgress deletion) {
         this.context = context;
         this.deletion = deletion;
-        this.namesake = mode.create() || mode.placed() ? null : new RestoredNamesake(context);
+        this.namesake = mode.create() || mode.placed()
+                ? null
+                : new RestoredNamesake(
+                        context.actor().getSystem(),
+                        context.settings(),
+                        context.group().name());
         GroupSettings given = context.settings();
         this.settings = new ReplicaLifecycle.Settings(
                 given.node(),

@@ -4,6 +4,7 @@ import io.murmuration.DeclinedException;
 import io.murmuration.GroupChange;
 import io.murmuration.NotAppliedException;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.Refusals;
 import io.murmuration.sharding.LocalShards;
 import io.murmuration.sharding.Placement;
 import io.murmuration.sharding.ShardedGroup;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,10 @@ public final class ServiceNode {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<String> refused = new CompletableFuture<>();
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
+
+    /** The pending copies of {@link #ready}, which can fail without ending the wait of later callers. */
+    private final Set<CompletableFuture<Void>> waits = ConcurrentHashMap.newKeySet();
+
     private volatile boolean avoidsLeadership;
     private volatile boolean resumed;
     private volatile boolean reported;
@@ -105,9 +111,13 @@ public final class ServiceNode {
 
     /** Runs a round, and returns the longest pause until the next one. */
     private CompletionStage<Duration> attempt() {
+        List<CompletableFuture<Void>> waiting = List.copyOf(waits);
         return rounds.then(resume(), started -> round()).handle((pause, failed) -> {
             failure = failed == null ? null : Failures.message(failed);
             failures = failed == null ? 0 : failures + 1;
+            if (String.valueOf(failure).contains(Refusals.RESTORED_NAMESAKE)) {
+                waiting.forEach(wait -> wait.completeExceptionally(new IllegalStateException(failure)));
+            }
             if (failures == WARN_AT_FAILURE && !context.shuttingDown().getAsBoolean() && !rounds.isStopped()) {
                 context.log()
                         .warn(
@@ -308,8 +318,12 @@ public final class ServiceNode {
     }
 
     /** {@return a stage that completes as {@code ShardedService#ready} describes} */
+    @SuppressWarnings("CollectionUndefinedEquality") // a wait is removed by its identity
     public CompletionStage<Void> ready() {
-        return ready.whenCompleteAsync((done, failed) -> {}, scheduler); // A callback must not block the agent.
+        CompletableFuture<Void> wait = ready.copy();
+        waits.add(wait);
+        var unused = wait.whenComplete((done, failed) -> waits.remove(wait));
+        return wait.whenCompleteAsync((done, failed) -> {}, scheduler); // A callback must not block the agent.
     }
 
     /** {@return a stage that completes with the reason if this node's definition does not match the service} */
