@@ -70,12 +70,12 @@ final class CsvEntities {
                     return;
                 }
                 Line cells = new Line(header, record, options);
-                if (cells.check(in)) {
+                if (cells.check(in, line)) {
                     sink.accept(Item.NO_SHARD, columns.entityOf(header.names(), cells), origin + line);
                 }
             }
         } catch (BadField | CommandException | Codec.CodecException failure) {
-            throw BadField.at(in.file, line, failure);
+            throw options.explained(BadField.at(in.file, line, failure));
         }
     }
 
@@ -147,7 +147,7 @@ final class CsvEntities {
     private record Line(Header header, List<@Nullable String> cells, FileOptions options)
             implements EntityColumns.Line {
         /** Returns false for an empty record. */
-        boolean check(InputText in) {
+        boolean check(InputText in, long line) {
             List<String> names = header.names();
             boolean any = false;
             boolean repeatsHeader = true;
@@ -162,7 +162,7 @@ final class CsvEntities {
                             Integer.toString(column + 1),
                             "The header has no name for this column. Quote a value that has the separator. " + COPY);
                 }
-                requireUnambiguous(name, text);
+                checkAmbiguity(name, text, line);
             }
             for (int column = cells.size(); any && column < names.size(); column++) {
                 if (!names.get(column).isEmpty()) {
@@ -182,7 +182,7 @@ final class CsvEntities {
             return any;
         }
 
-        private void requireUnambiguous(String name, String text) {
+        private void checkAmbiguity(String name, String text, long line) {
             if (options.nullMarker == null && USUAL_NULLS.contains(text)) {
                 options.warn("The column " + name + " has the text " + text
                         + ". If that stands for a missing value, pass " + options.advice("--null", text) + ".");
@@ -196,10 +196,11 @@ final class CsvEntities {
                                 + options.advice("--null", text) + ", or " + options.advice("--null", "")
                                 + " if it is text.");
             } else if (options.format == null && PostgresText.mayBeEscaped(text)) {
-                if (header.separator() == '\t' || header.names().size() == 1) {
+                if (PostgresText.NULL_MARKER.equals(options.nullMarker)
+                        && (header.separator() == '\t' || header.names().size() == 1)) {
                     throw new BadField(name, "Its backslashes may be escapes. " + options.whichFormat("csv"));
                 }
-                options.warn("Its backslashes were kept as they are. " + options.whichFormat("csv"));
+                options.warnOfEscapes(line, "csv", COPY);
             }
         }
 

@@ -25,6 +25,7 @@ final class FileOptions {
     private final List<InputFile> files;
     private final int position;
     private final Notes notes;
+    private @Nullable String escapesWarning;
 
     /** What the files of one import have shown. Its size depends only on the options and on the fields. */
     static final class Notes {
@@ -143,6 +144,22 @@ final class FileOptions {
     String whichFormat(String other) {
         return "If \\copy has written it without (format csv), pass " + advice("--format", "text") + ", and otherwise "
                 + advice("--format", other) + ".";
+    }
+
+    /** Warns of the first line that would have other values in the text format. */
+    void warnOfEscapes(long line, String readAs, String command) {
+        if (escapesWarning == null) {
+            escapesWarning = "It was read as " + readAs + ", but the backslashes in line " + line
+                    + " may be escapes of \\copy. " + whichFormat(readAs) + " " + command;
+            warn(escapesWarning);
+        }
+    }
+
+    /** A failed import prints no warnings, but the escapes may be why it has failed. */
+    CommandException explained(CommandException failure) {
+        return escapesWarning == null
+                ? failure
+                : CommandException.unusable(failure.getMessage() + " " + escapesWarning);
     }
 
     /** Notes that an option has supplied a missing value. */

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads JSON with one entity or row in each object. Not thread-safe. */
 final class JsonEntities {
+    private static final String PSQL = "psql -XqAt -c 'select to_jsonb(t) from TABLE t'";
+
     /** PostgreSQL may have written the name of its only column first, and NULL for an empty json_agg. */
     private static final Pattern START =
             Pattern.compile("(?<header>\\w+\\r?\\n)?\\s*+(?:(?<none>\\\\N\\s*\\z)|\\z|\"?\\[\\s*]"
@@ -63,19 +65,23 @@ final class JsonEntities {
                 sink.accept(Item.NO_SHARD, columns.entityOf(line.names(), line), origin + objects.line());
             }
         } catch (BadField | CommandException | Codec.CodecException failure) {
-            requireKnownEscapes();
-            throw BadField.at(in.file, objects.line(), failure);
+            checkEscapes();
+            throw options.explained(BadField.at(in.file, objects.line(), failure));
         }
-        requireKnownEscapes();
+        checkEscapes();
     }
 
-    private void requireKnownEscapes() {
-        if (firstDoubled > 0 && !formatIsKnown) {
+    private void checkEscapes() {
+        if (firstDoubled == 0 || formatIsKnown) {
+            return;
+        } else if (!header().isEmpty()) {
+            // COPY writes a header, but JSON has none.
             throw BadField.at(
                     in.file,
                     firstDoubled,
                     new BadField("", "Its backslashes may have been doubled. " + columns.options.whichFormat("json")));
         }
+        columns.options.warnOfEscapes(firstDoubled, "json", "For plain JSON, use: " + PSQL + ".");
     }
 
     private @Nullable Line next(JsonObjects objects) throws IOException {
@@ -92,7 +98,7 @@ final class JsonEntities {
                     "",
                     malformed.getMessage() + " If \\copy has written it, pass "
                             + columns.options.advice("--format", "text")
-                            + ". Otherwise, use: psql -XqAt -c 'select to_jsonb(t) from TABLE t'.");
+                            + ". Otherwise, use: " + PSQL + ".");
         }
         fields.forEach(in::requireWellFormed);
         if (!formatIsKnown && object.contains("\\")) {

@@ -14,7 +14,7 @@ final class PostgresText {
     private static final Pattern RANGE = Pattern.compile("empty|\\[[^,]*,[^,]*[])]|\\([^,]*,[^,]*]");
 
     /** Multiranges and arrays of boxes have commas in elements without quotes. */
-    private static final Pattern HALF_A_PAIR = Pattern.compile("[\\[(][^])]*");
+    private static final Pattern PAIR = Pattern.compile("[\\[(][^]),]*+,[^]),]*+[])]");
 
     private final String text;
     private final String where;
@@ -121,7 +121,7 @@ final class PostgresText {
             }
         }
         String element = text.substring(start, at);
-        if (HALF_A_PAIR.matcher(element).matches()) {
+        if (PAIR.matcher(text).region(start, text.length()).lookingAt()) {
             throw BadField.withSql(where, "Its elements may contain commas.", "to_json(array(select unnest(%s)))");
         }
         require(element.startsWith("{") || !(element.isEmpty() || element.contains("\"") || element.contains("\\")));

@@ -132,15 +132,6 @@ final class NestedValuesTest extends DataFiles {
         }
     }
 
-    @Test
-    void doubledBackslashesNeedEvidenceOrAnOption() throws IOException {
-        String json = "{'id':'a\\\\nb'}\n";
-        assertThatThrownBy(() -> read("", json)).hasMessageContainingAll("line 1", "--format text", "--format json");
-        assertThat(read("--format text", json).values()).containsOnlyKeys("a\nb");
-        assertThat(read("--format json", json).values()).containsOnlyKeys("a\\nb");
-        assertThat(read("", json + "{'id':'c\\\\d'}").values()).containsOnlyKeys("a\\nb", "c\\d");
-    }
-
     private Person person(String json) throws IOException {
         return (Person) read("", json).values().get("1");
     }

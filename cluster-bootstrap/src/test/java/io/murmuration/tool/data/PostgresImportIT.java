@@ -182,7 +182,7 @@ final class PostgresImportIT extends DataFiles {
             new Sample("whole", "12.00", 12L),
             new Sample("whole", "1234567890123450::float8", 1234567890123450L),
             new Sample("wide", "9007199254740993", 9007199254740992d),
-            new Sample("narrow", "pi()", (float) Math.PI),
+            new Sample("narrow", "16777217", 16777216f),
             new Sample("instant", "timestamptz 'infinity'", null),
             new Sample("born", "date '-infinity'", null),
             new Sample("instant", "timestamp '1970-01-01'", Instant.EPOCH),
@@ -338,10 +338,15 @@ final class PostgresImportIT extends DataFiles {
 
     @ParameterizedTest
     @ValueSource(strings = {"chr(92)", "chr(10)", "chr(34) || chr(9)"})
-    void theTextFormatIsNeverMisread(String words) {
-        for (String command : List.of(TEXT, TEXT.replace("QUERY", ROWS), TEXT.replace("QUERY", ALL))) {
-            assertThatThrownBy(() -> read(command, "select 1 as id, 'a' || " + words + " as words", ""))
-                    .hasMessageContaining("--format text");
+    void theTextFormatIsNeverMisreadSilently(String words) throws Exception {
+        String query = "select 1 as id, 'a' || " + words + " as words";
+        assertThat(read(TEXT, query, "").warnings())
+                .anySatisfy(warning -> assertThat(warning).contains("line 2", "--format text"));
+        for (String command : List.of(
+                TEXT.replace("QUERY", "QUERY, null as whole"),
+                TEXT.replace("QUERY", ROWS),
+                TEXT.replace("QUERY", ALL))) {
+            assertThatThrownBy(() -> read(command, query, "")).hasMessageContaining("--format text");
         }
     }
 
