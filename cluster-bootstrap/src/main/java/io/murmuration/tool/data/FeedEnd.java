@@ -68,19 +68,23 @@ final class FeedEnd {
     }
 
     /**
-     * An offset in the target normally says all. But only its record shows that a projection has the state of a shard
-     * without events, or that one without the state would lose events in a resharding, or with its offset.
+     * A record shows that the target has data even if it loses its offset, and that a resharding would drop unread
+     * events. An export omits whether a projection had stopped, so one that could erase its target gets a record that
+     * vouches for no offset, except in a shard without events, where only the record identifies the state.
      */
     private void keepRecords(NewShard shard) {
         long end = shard.feed == null ? 0 : shard.feed.count();
-        projections.getOrDefault(shard.number, List.of()).stream()
-                .filter(each -> each.loadsState() ? end == 0 && each.count() == 0 : each.count() <= end)
-                .filter(each -> !retired.contains(each.name()))
-                .map(each -> FeedLoader.reached(
-                        each.name(),
-                        offsets.getOrDefault(new Place(shard.number, each.count()), new FeedOffset(each.count(), 0)),
-                        each.loadsState()))
-                .forEach(row -> shard.add(row.key(), row.value()));
+        for (Item.Projection each : projections.getOrDefault(shard.number, List.of())) {
+            if (retired.contains(each.name()) || (!each.loadsState() && each.count() > end)) {
+                continue;
+            }
+            FeedOffset offset =
+                    offsets.getOrDefault(new Place(shard.number, each.count()), new FeedOffset(each.count(), 0));
+            Row row = each.loadsState() && (end > 0 || each.count() != 0)
+                    ? FeedLoader.unverified(each.name(), offset)
+                    : FeedLoader.reached(each.name(), offset, each.loadsState());
+            shard.add(row.key(), row.value());
+        }
     }
 
     void addTo(NewShard shard, Consumer<String> warnings) {

@@ -7,6 +7,9 @@ import com.example.library.Library;
 import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedQuery;
+import io.murmuration.core.apply.feed.FeedRows;
+import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
+import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
@@ -45,6 +48,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.TreePMap;
@@ -460,5 +464,34 @@ final class DataMoveTest extends DataFiles {
                             .presence())
                     .isEqualTo(FeedQuery.Presence.TRIMMED);
         }
+    }
+
+    /** A restored record would let a projection that loads the state erase a target with undone events. */
+    @ParameterizedTest
+    @CsvSource({"false,1,RESTORED", "true,1,NEW", "true,0,NEW"})
+    void anImportRemembersThatAProjectionHasWritten(boolean loadsState, int count, Standing standing)
+            throws IOException {
+        FoldedService service = new FoldedService(APPLICATION, layout(2), new Random(1));
+        int shard = service.shardOf("ann");
+        service.ask(shard, null, new Purses.Pay("ann", "shop", 7, ""));
+        String line = "{\"record\":\"projection\",\"shard\":" + shard + ",\"name\":\"sales\",\"meta\":{\"count\":"
+                + count + ",\"loadsState\":" + loadsState + "}}\n";
+        String text = Files.readString(export(APPLICATION, service.backUp(next())));
+        Path edited = Files.writeString(next(), text.replaceFirst(".*\"feed\".*", line + "$0"));
+
+        FeedRows feed = new FoldedService(APPLICATION, layout(2), new Random(2))
+                .restore(importAs(APPLICATION, edited, layout(2)))
+                .shards
+                .get(shard)
+                .feed();
+        feed.fork(UUID.randomUUID(), 1_000);
+
+        assertThat(feed.view("sales", true, 0).projections()).singleElement().satisfies(lag -> {
+            ProjectionRecord kept = lag.projection();
+            assertThat(kept.hadPosition()).isTrue();
+            assertThat(kept.notes().standing()).isEqualTo(standing);
+            assertThat(kept.notes().loadsState()).isEqualTo(loadsState);
+            assertThat(kept.notes().reached()).isEqualTo(count == 0 ? FeedOffset.START : feed.end());
+        });
     }
 }

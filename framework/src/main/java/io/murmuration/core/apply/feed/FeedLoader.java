@@ -54,6 +54,13 @@ public final class FeedLoader {
         return rowOf(known.with(known.notes().withReached(offset)));
     }
 
+    /** Records only that a projection which loads the state has written to its target. */
+    public static Row unverified(String projection, FeedOffset offset) {
+        var known = new ProjectionRecord(
+                projection, 1, 0, "", 0, 0, offset.count(), 0, ProjectionRecord.Rebuilds.ALWAYS, "");
+        return rowOf(known.with(known.notes().with(ProjectionNotes.Standing.NEW).withReached(offset)));
+    }
+
     private static Row rowOf(ProjectionRecord projection) {
         return new Row(
                 FeedTable.projection(projection.name()), projection.text().getBytes(UTF_8));
