@@ -95,7 +95,7 @@ final class JdbcTarget<E> implements Target<E> {
     private String readOrInsert() throws Exception {
         String[] position = {""};
         transact(NETWORK_MILLIS, connection -> {
-            String stored = stored(connection);
+            String stored = stored(connection, shard);
             partial = stored != null && stored.startsWith(PARTIAL);
             if (stored == null) {
                 update(
@@ -110,6 +110,15 @@ final class JdbcTarget<E> implements Target<E> {
     }
 
     @Override
+    public String positionOf(int otherShard) throws Exception {
+        String[] position = {""};
+        transact(
+                NETWORK_MILLIS,
+                connection -> position[0] = Objects.requireNonNullElse(stored(connection, otherShard), ""));
+        return position[0].replace(PARTIAL, "");
+    }
+
+    @Override
     public boolean isPartial() {
         return partial;
     }
@@ -121,7 +130,7 @@ final class JdbcTarget<E> implements Target<E> {
         transact(resets ? RESET_MILLIS : NETWORK_MILLIS, connection -> {
             // A reset also discards the part of a batch.
             if (!move(connection, from, mark) && !(reset != null && move(connection, mark, mark))) {
-                throw unexpected(stored(connection), from);
+                throw unexpected(stored(connection, shard), from);
             }
             HandlerConnection lent = new HandlerConnection(connection, isPostgres(connection));
             try {
@@ -254,28 +263,28 @@ final class JdbcTarget<E> implements Target<E> {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(8);
     }
 
-    private @Nullable String stored(Connection connection) throws SQLException {
+    private @Nullable String stored(Connection connection, int ofShard) throws SQLException {
         try (PreparedStatement select =
                         connection.prepareStatement("SELECT progress FROM murmuration_offsets WHERE " + OWN_ROW);
-                ResultSet row = bound(select).executeQuery()) {
+                ResultSet row = bound(select, ofShard).executeQuery()) {
             return row.next() ? row.getString(1) : null;
         }
     }
 
     private int update(Connection connection, String sql, String... positions) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            return bound(statement, positions).executeUpdate();
+            return bound(statement, shard, positions).executeUpdate();
         }
     }
 
-    private PreparedStatement bound(PreparedStatement statement, String... positions) throws SQLException {
+    private PreparedStatement bound(PreparedStatement statement, int ofShard, String... positions) throws SQLException {
         int at = 0;
         for (String position : positions) {
             statement.setString(++at, position);
         }
         statement.setString(at + 1, service);
         statement.setString(at + 2, name);
-        statement.setInt(at + 3, shard);
+        statement.setInt(at + 3, ofShard);
         return statement;
     }
 

@@ -68,7 +68,7 @@ final class KafkaOffsets {
         return settings;
     }
 
-    /** Returns the last committed position, which may be empty. No transaction with this id may be open. */
+    /** Returns the last committed position, which may be empty. It is final only if its writer is fenced. */
     static Stored read(Admin admin, Map<String, Object> producerSettings, String id) throws Exception {
         try {
             requireTopic(admin);

@@ -42,6 +42,7 @@ final class KafkaTarget<E> implements Target<E> {
 
     private final Map<String, Object> settings;
     private final KafkaTopic topic;
+    private final String idPrefix;
     private final String id;
     private final String shardKey;
     private final int shard;
@@ -58,7 +59,8 @@ final class KafkaTarget<E> implements Target<E> {
 
     KafkaTarget(Map<String, Object> settings, String topic, String service, String name, int shard, FeedJson json) {
         this.settings = settings;
-        this.id = "murmuration." + service + "." + name + "." + shard;
+        this.idPrefix = "murmuration." + service + "." + name + ".";
+        this.id = idPrefix + shard;
         this.topic = new KafkaTopic(topic, complete(settings, id));
         this.shardKey = service + "/" + shard;
         this.shard = shard;
@@ -134,21 +136,31 @@ final class KafkaTarget<E> implements Target<E> {
         if (stored.topic() == null && !stored.position().isEmpty()) {
             // Without this, an idle shard would also adopt the next topic.
             transact(offsetRecords(stored.position()));
-            return stored.position();
         }
-        if (stored.topic() != null && !identity.equals(stored.topic())) {
-            stored = KafkaOffsets.read(admin, settings, topicKey());
+        return positionInTopic(id, stored);
+    }
+
+    @Override
+    public String positionOf(int otherShard) throws Exception {
+        String writer = idPrefix + otherShard;
+        return positionInTopic(writer, KafkaOffsets.read(Objects.requireNonNull(admin), settings, writer));
+    }
+
+    private String positionInTopic(String writer, KafkaOffsets.Stored latest) throws Exception {
+        if (latest.topic() == null || identity.equals(latest.topic())) {
+            return latest.position();
         }
-        return identity.equals(stored.topic()) ? stored.position() : "";
+        KafkaOffsets.Stored earlier = KafkaOffsets.read(Objects.requireNonNull(admin), settings, topicKey(writer));
+        return identity.equals(earlier.topic()) ? earlier.position() : "";
     }
 
     /** 0.4.0 knows only the first. The second survives while another release of the application uses another topic. */
     private List<ProducerRecord<byte[], byte[]>> offsetRecords(String to) {
-        return List.of(KafkaOffsets.record(id, to, identity), KafkaOffsets.record(topicKey(), to, identity));
+        return List.of(KafkaOffsets.record(id, to, identity), KafkaOffsets.record(topicKey(id), to, identity));
     }
 
-    private String topicKey() {
-        return id + "/" + topic.name;
+    private String topicKey(String writer) {
+        return writer + "/" + topic.name;
     }
 
     private void requireSameTopic() throws ExecutionException, InterruptedException {

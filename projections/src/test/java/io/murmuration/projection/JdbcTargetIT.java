@@ -311,4 +311,15 @@ final class JdbcTargetIT {
         join(stalled);
         return outcome;
     }
+
+    @Test
+    void aShardReadsThePositionsOfItsProjectionsOtherShards() throws Exception {
+        Target<Integer> target = open(COPY, null);
+        sql("INSERT INTO murmuration_offsets VALUES ('orders', 'copy', 1, '7'), ('orders', 'copy', 2, 'partial 8'),"
+                + " ('orders', 'other', 3, '9')");
+
+        assertThat(List.of(target.positionOf(1), target.positionOf(2), target.positionOf(3)))
+                .containsExactly("7", "8", "");
+        assertThat(target.isPartial()).isFalse();
+    }
 }

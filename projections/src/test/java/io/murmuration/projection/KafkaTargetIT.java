@@ -75,8 +75,12 @@ final class KafkaTargetIT {
     }
 
     private Target<OrderEvent> target(String name, String topic) {
+        return target(name, topic, 0);
+    }
+
+    private Target<OrderEvent> target(String name, String topic, int shard) {
         Target<OrderEvent> target =
-                new KafkaTarget<>(settings, topic, "orders", name, 0, new FeedJson(OrderEvent.class, null));
+                new KafkaTarget<>(settings, topic, "orders", name, shard, new FeedJson(OrderEvent.class, null));
         targets.add(target);
         return target;
     }
@@ -172,5 +176,20 @@ final class KafkaTargetIT {
         settings.putAll(Map.of("bootstrap.servers", closed, "max.block.ms", 500));
 
         assertThatThrownBy(target("down", "down")::open).hasMessageContaining("No broker answers at " + closed);
+    }
+
+    @Test
+    void aShardReadsThePositionOfAnotherInItsTopicWithoutFencingIt() throws Exception {
+        Target<OrderEvent> first = target("grown", create("grown", Map.of()));
+        Target<OrderEvent> added = target("grown", "grown", 2);
+        Target<OrderEvent> elsewhere = target("grown", create("elsewhere", Map.of()), 1);
+        first.write(open(first), "1", true, order(1));
+        open(added);
+        open(elsewhere);
+
+        assertThat(List.of(added.positionOf(0), added.positionOf(3), elsewhere.positionOf(0)))
+                .containsExactly("1", "", "");
+        first.write("1", "2", false, order(2));
+        assertThat(added.positionOf(0)).isEqualTo("2");
     }
 }

@@ -36,21 +36,24 @@ final class ProjectionPlanner {
     private final ProjectionRecord known;
     private final ProjectionNotes notes;
     private final Position stored;
+    private final boolean resharded;
     private final FeedOrigin origin;
 
-    ProjectionPlanner(ProjectionSpec<?> spec, int shard, ProjectionRecord known, Position stored, FeedOrigin origin) {
+    ProjectionPlanner(
+            ProjectionSpec<?> spec, int shard, ProjectionRecord known, TargetPositions found, FeedOrigin origin) {
         this.spec = spec;
         this.shard = shard;
         this.known = known;
         this.notes = known.notes();
-        this.stored = stored;
+        this.stored = found.own();
+        this.resharded = found.contradict(spec.feed().shards());
         this.origin = origin;
     }
 
     /** Takes the feed's answer for the target's offset, if it has one. */
     Plan plan(Presence presence) {
         FeedOffset offset = stored.offset();
-        if (stored.shards() != 0 && stored.shards() != spec.feed().shards()) {
+        if (resharded) {
             return new Stop(Standing.RESHARDED, ProjectionRecord.RESHARDED);
         }
         if (isRebuildDue() || (offset == null && stored.exists())) {

@@ -55,7 +55,7 @@ public final class ProjectionRunner<E> {
     private long revision = -1;
 
     /** The ticks for which the record has had that revision, and work to do. */
-    private int stillTicks;
+    private int stalledTicks;
 
     /** The ticks for which the record has had that revision, with or without work. */
     private long unchangedTicks;
@@ -82,20 +82,20 @@ public final class ProjectionRunner<E> {
             return;
         }
         // While the shard does not answer, the owner cannot report either.
-        stillTicks += polling || idle != null ? 0 : 1;
+        stalledTicks += polling || idle != null ? 0 : 1;
         unchangedTicks += polling ? 0 : 1;
         if (worker != null) {
-            worker.stillTicks++;
+            worker.stalledTicks++;
         }
         access.later(spec.tickNanos(), this::tick);
-        if (idle == null || unchangedTicks % IDLE_TAKEOVER_TICKS == 0 || hasNews(idle)) {
+        if (idle == null || unchangedTicks % IDLE_TAKEOVER_TICKS == 0 || needsPoll(idle)) {
             poll();
         } else {
             watch(idle);
         }
     }
 
-    private boolean hasNews(ProjectionRecord known) {
+    private boolean needsPoll(ProjectionRecord known) {
         return worker != null && (worker.paused || !worker.report(known).equals(known));
     }
 
@@ -143,7 +143,7 @@ public final class ProjectionRunner<E> {
         }
     }
 
-    private ProjectionRecord recordIn(FeedView view) {
+    ProjectionRecord recordIn(FeedView view) {
         return view.projections().isEmpty()
                 ? ProjectionRecord.absent(spec.name())
                 : view.projections().get(0).projection();
@@ -158,7 +158,7 @@ public final class ProjectionRunner<E> {
         boolean restarted = revision < 0 && known.node().equals(access.node());
         boolean free = known.instance().isEmpty();
         if (known.revision() != revision || !(free || known.isBehind(view.end()))) {
-            stillTicks = 0;
+            stalledTicks = 0;
         }
         unchangedTicks = known.revision() == revision ? unchangedTicks : 0;
 
@@ -171,7 +171,7 @@ public final class ProjectionRunner<E> {
         boolean claims = restarted
                 || (free && lacksBeginning(known) && FeedOffset.NEWEST.equals(spec.start()))
                 || (unchangedTicks >= IDLE_TAKEOVER_TICKS && access.leads(shard))
-                || stillTicks >= (free ? 0 : TAKEOVER_TICKS) + (access.leads(shard) ? 0 : FOLLOWER_TICKS);
+                || stalledTicks >= (free ? 0 : TAKEOVER_TICKS) + (access.leads(shard) ? 0 : FOLLOWER_TICKS);
         // A handler that hangs would otherwise take one thread after another.
         return claims && workerEnded.isDone() ? claim(known, view) : CompletableFuture.completedFuture(false);
     }
@@ -216,10 +216,10 @@ public final class ProjectionRunner<E> {
         boolean holdsOn = current.failures == 0 || current.isIrreplaceable(view.first());
         if (current.paused
                 && (current.failures < 2
-                        || current.stillTicks >= 1 << Math.min(BACKOFF_DOUBLINGS, current.failures - 2))) {
+                        || current.stalledTicks >= 1 << Math.min(BACKOFF_DOUBLINGS, current.failures - 2))) {
             current.resume();
         }
-        boolean hangs = current.stillTicks >= HUNG_TICKS && !current.paused;
+        boolean hangs = current.stalledTicks >= HUNG_TICKS && !current.paused;
         ProjectionRecord next = hangs
                 ? current.report(known)
                         .failing("It makes no progress on " + access.node()
@@ -229,8 +229,8 @@ public final class ProjectionRunner<E> {
                 && !next.failure().isEmpty()
                 && !known.failure().isEmpty()
                 && next.failing(known.failure()).equals(known);
-        boolean due = (stillTicks >= HEARTBEAT_TICKS && holdsOn && !hangs)
-                || (!next.equals(known) && (!rewords || stillTicks >= REWORD_TICKS));
+        boolean due = (stalledTicks >= HEARTBEAT_TICKS && holdsOn && !hangs)
+                || (!next.equals(known) && (!rewords || stalledTicks >= REWORD_TICKS));
         reportedFailure |= due && current.failures > 1;
         boolean awaited = current.awaitsRecord;
         return due ? report(next).thenApply(done -> awaited) : CompletableFuture.completedFuture(false);

@@ -2,7 +2,6 @@ package io.murmuration.actor.feed;
 
 import io.murmuration.Feed;
 import io.murmuration.FeedException;
-import io.murmuration.RemoteClient;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedOrigin;
 import io.murmuration.core.apply.feed.FeedQuery;
@@ -29,6 +28,9 @@ final class ProjectionWorker<E> {
     /** Each empty page has waited for {@link FeedCursor#TIMEOUT}. */
     private static final int EMPTY_PAGES_PER_CHECK = 3;
 
+    private static final String WAITS =
+            "It waits for shard 0, which has stopped, because the target may hold the data of other shards.";
+
     private final ProjectionRunner<E> runner;
     private final ProjectionSpec<E> spec;
     private final int shard;
@@ -42,7 +44,7 @@ final class ProjectionWorker<E> {
     private final FailureText failure;
     private Position position = Position.NONE;
 
-    /** The number of shards for a {@link Position}, or 0 while the group may be rolled back to 0.4.0. */
+    /** The number of shards for a {@link Position}, or 0 while the group or this client may be rolled back to 0.4.0. */
     private int shards;
 
     // The record's fields. They follow the target only once its position is known to belong to this feed.
@@ -85,7 +87,7 @@ final class ProjectionWorker<E> {
     boolean paused = true;
 
     /** The ticks since its last progress or failure. */
-    int stillTicks;
+    int stalledTicks;
 
     /** No other worker may have the same {@code id}. */
     ProjectionWorker(ProjectionRunner<E> runner, ProjectionSpec<E> spec, int shard, String id, ProjectionRecord known) {
@@ -137,12 +139,16 @@ final class ProjectionWorker<E> {
     void resume() {
         paused = false;
         reachesTarget = false;
-        call(target::open, "The target cannot be opened", this::opened);
+        Standing standing = notes.standing();
+        call(
+                () -> TargetPositions.read(target, shard, spec.feed().shards(), standing),
+                "The target cannot be opened",
+                this::opened);
     }
 
-    private void opened(String text) {
+    private void opened(TargetPositions found) {
         reachesTarget = true;
-        Position stored = Position.parse(text);
+        Position stored = found.own();
         if (cursor != null && stored.equals(attempted) && !target.isPartial()) {
             written(stored);
         } else if (cursor != null && stored.equals(position)) {
@@ -150,11 +156,34 @@ final class ProjectionWorker<E> {
         } else {
             dropCursor();
             position = stored;
-            FeedOffset offset = Objects.requireNonNullElse(stored.offset(), FeedOffset.NEWEST);
-            whenRead(
-                    ask(new FeedQuery.ReadEvents(offset, 0)),
-                    page -> whenRead(ask(FeedOrigin.QUERY), origin -> begin(page.presence(), FeedOrigin.of(origin))));
+            if (found.dependsOnFirstShard()) {
+                awaitFirstShard(found);
+            } else {
+                compare(found);
+            }
         }
+    }
+
+    private void awaitFirstShard(TargetPositions found) {
+        whenRead(new ProjectionAdmin(spec.feed().access(), FeedCursor.TIMEOUT).view(0, spec.name()), view -> {
+            ProjectionRecord first = runner.recordIn(view);
+            if (first.notes().standing().isTrusted()) {
+                compare(found);
+                return;
+            }
+            if (first.needsOperator()) {
+                failure.report(WAITS);
+            }
+            pause(1);
+        });
+    }
+
+    private void compare(TargetPositions found) {
+        FeedOffset offset = Objects.requireNonNullElse(position.offset(), FeedOffset.NEWEST);
+        whenRead(
+                ask(new FeedQuery.ReadEvents(offset, 0)),
+                page -> whenRead(
+                        ask(FeedOrigin.QUERY), origin -> begin(found, page.presence(), FeedOrigin.of(origin))));
     }
 
     private CompletionStage<FeedQuery.Events> ask(FeedQuery.ReadEvents query) {
@@ -171,12 +200,9 @@ final class ProjectionWorker<E> {
         }));
     }
 
-    private void begin(FeedQuery.Presence presence, FeedOrigin origin) {
-        ProjectionPlanner.Plan plan =
-                new ProjectionPlanner(spec, shard, report(initial), position, origin).plan(presence);
-        // A group's level does not keep its remote clients from being rolled back.
-        boolean remote = spec.feed().access() instanceof RemoteClient;
-        shards = !remote && origin.featureLevel() >= FeatureLevel.KEPT_WORK
+    private void begin(TargetPositions found, FeedQuery.Presence presence, FeedOrigin origin) {
+        ProjectionPlanner.Plan plan = new ProjectionPlanner(spec, shard, report(initial), found, origin).plan(presence);
+        shards = !spec.feed().access().isRemote() && origin.featureLevel() >= FeatureLevel.KEPT_WORK
                 ? spec.feed().shards()
                 : 0;
         attempted = null;
@@ -185,13 +211,14 @@ final class ProjectionWorker<E> {
         suspect = false;
         moves = true;
         if (plan instanceof ProjectionPlanner.Stop stop) {
-            if (position.exists() && !report(initial).hadPosition()) {
+            if ((position.exists() || stop.standing() == Standing.RESHARDED)
+                    && !report(initial).hadPosition()) {
                 notes = notes.withReached(origin.history().lastFork());
             }
             awaitOperator(stop);
             return;
         }
-        if (notes.standing().needsOperator()) {
+        if (notes.standing().needsOperator() || failure.text().startsWith(WAITS)) {
             failure.clear();
         }
         if (plan instanceof ProjectionPlanner.Reset reset) {
@@ -376,7 +403,7 @@ final class ProjectionWorker<E> {
             pending.remove();
         }
         // A batch should take about a tick, and grows only while it is used.
-        batch = stillTicks > 1 && attemptedItems > 1
+        batch = stalledTicks > 1 && attemptedItems > 1
                 ? attemptedItems / 2
                 : Math.max(batch, Math.min(BATCH_MAX, 2 * attemptedItems));
         resets = false;
@@ -388,7 +415,7 @@ final class ProjectionWorker<E> {
     }
 
     private void progressed() {
-        stillTicks = 0;
+        stalledTicks = 0;
         if (moves || (suspect && loaded >= 0)) {
             return;
         }
@@ -401,7 +428,7 @@ final class ProjectionWorker<E> {
 
     /** One failure may be a conflict or a stale connection, so only a repeated or slow one is reported. */
     private void failed(String why, Throwable cause) {
-        int weight = failures == 0 && stillTicks > 2 ? 2 : 1;
+        int weight = failures == 0 && stalledTicks > 2 ? 2 : 1;
         if (failures + weight == 2 || (failures == 0 && cause instanceof FeedException)) {
             spec.log().warn("[{}] failed, and will retry ({})", spec.label(shard), why, cause);
         }
@@ -414,7 +441,7 @@ final class ProjectionWorker<E> {
     private void pause(int weight) {
         paused = true;
         batch = 1;
-        stillTicks = 0;
+        stalledTicks = 0;
         failures += weight;
         if (failures == weight) {
             runner.poll();

@@ -14,6 +14,11 @@ public interface Target<E> {
      */
     String open() throws Exception;
 
+    /** Returns the position of another shard, or an empty text, without fencing its writer. The target is open. */
+    default String positionOf(int otherShard) throws Exception {
+        return "";
+    }
+
     /**
      * Applies items and stores a position, all or nothing. It must fail unless the stored position is still
      * {@code from}.

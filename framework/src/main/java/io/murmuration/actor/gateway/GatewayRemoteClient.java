@@ -36,6 +36,11 @@ public final class GatewayRemoteClient extends GatewayClient implements RemoteCl
     }
 
     @Override
+    public boolean isRemote() {
+        return true;
+    }
+
+    @Override
     public GroupAdmin admin() {
         return this;
     }

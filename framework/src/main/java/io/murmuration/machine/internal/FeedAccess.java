@@ -21,6 +21,11 @@ public interface FeedAccess extends ClientDetails {
     /** Whether this node leads a shard. */
     boolean leads(int shard);
 
+    /** Whether this node is only a client, whose release the group's feature level does not constrain. */
+    default boolean isRemote() {
+        return false;
+    }
+
     /** Decodes the events, and the state if this client has its {@link #options}. */
     ValueCodec valuesOf(Class<?> events);
 

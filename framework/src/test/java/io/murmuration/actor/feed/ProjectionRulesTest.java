@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.Feed;
+import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.apply.feed.FeedQuery;
 import io.murmuration.core.apply.feed.FeedQuery.Presence;
@@ -14,10 +15,12 @@ import io.murmuration.core.apply.feed.Projections;
 import io.murmuration.core.model.FeatureLevel;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.event.Level;
 
 /** A current projection has every event, and no target is erased unless it can be refilled or an operator asks. */
 final class ProjectionRulesTest {
@@ -38,6 +41,12 @@ final class ProjectionRulesTest {
         String outage;
         Predicate<Feed.Item<?>> refuses = item -> false;
         boolean knowsOfEarlierWrites;
+        Map<Integer, Letters> otherShards = Map.of();
+
+        @Override
+        public String positionOf(int otherShard) {
+            return otherShards.getOrDefault(otherShard, new Letters()).position;
+        }
 
         @Override
         public String open() throws IOException {
@@ -387,6 +396,105 @@ final class ProjectionRulesTest {
         assertThatThrownBy(this::rebuild).hasMessageContaining("new name");
         assertThatThrownBy(() -> resume(true)).hasMessageContaining("new name");
         assertStopped("a");
+    }
+
+    /** Fills shard 0 of two on a node, imports three shards, and continues with the added one. */
+    private void addShardAfterRehearsalOn(String node) {
+        shard.shards = 2;
+        shard.start(node, STATE, true, target);
+        publish("X");
+        ScriptedShard first = ScriptedShard.imported("a");
+        first.shards = 3;
+        first.start(node, STATE, true, target);
+        ScriptedShard added = ScriptedShard.imported("c");
+        added.shards = 3;
+        added.number = 2;
+        added.firstShard = first;
+        Letters rehearsed = target;
+        target = new Letters();
+        target.otherShards = Map.of(0, rehearsed);
+        runOn(added);
+    }
+
+    @Test
+    void anAddedShardWritesNothingBesideTheDataOfFewerShards() {
+        addShardAfterRehearsalOn("n1");
+        assertStopped("");
+        assertThat(shard.record().failure()).contains("new name");
+
+        target.otherShards = Map.of();
+        shard.run(TICKS);
+        assertThat(target.letters).as("after only the offsets were deleted").isEmpty();
+    }
+
+    @Test
+    void anAddedShardWaitsForTheFirstIfPositionsLackTheNumberOfShards() {
+        addShardAfterRehearsalOn("client");
+        assertThat(target.letters).isEmpty();
+        assertThat(shard.record().failure()).isEmpty();
+        shard.firstShard.run(TICKS);
+        shard.run(TICKS);
+        assertThat(target.letters).isEmpty();
+        assertThat(shard.record().failure()).contains("waits for shard 0");
+
+        var rebuilt = shard.firstShard.admin().change(Projections.Change.REBUILD, "p", 0);
+        shard.firstShard.run(TICKS);
+        request(rebuilt);
+        assertCurrent("c");
+    }
+
+    @Test
+    void aRemovedShardIsNoticedIfPositionsLackTheNumberOfShards() {
+        shard = new ScriptedShard(FeatureLevel.CHECKED_REPLAY);
+        shard.shards = 2;
+        begin(STATE, "X");
+        target.otherShards = Map.of(1, target);
+        runOn(ScriptedShard.imported("a"));
+        assertStopped("X");
+        assertThatThrownBy(this::rebuild).hasMessageContaining("new name");
+    }
+
+    @Test
+    void anImportedRecordAnnouncesTheRefillButTrustsNoOffset() {
+        ScriptedShard file = new ScriptedShard(FeatureLevel.CHECKED_REPLAY);
+        file.publish("a");
+        file.add(FeedLoader.unverified("p", file.feed.end()));
+        file.publish("bc");
+        file.dropEvents();
+        begin(STATE, "aX");
+        runOn(file.restored());
+        assertStopped("aX", REBUILD, ACCEPT_GAP);
+
+        target = new Letters();
+        runOn(file.restored());
+        assertCurrent("abc");
+        assertThat(target.knowsOfEarlierWrites).isTrue();
+    }
+
+    @Test
+    void aSkippedResetIsLoggedOnceAndOnlyIfOneWasDeclared() {
+        for (boolean declared : List.of(true, false)) {
+            resets = declared;
+            shard = ScriptedShard.imported("a");
+            target = new Letters();
+            begin(START, "b");
+            shard.crash();
+            runOn(shard);
+            assertThat(shard.logged)
+                    .filteredOn(line -> line.getLevel() == Level.WARN)
+                    .hasSize(declared ? 1 : 0)
+                    .allMatch(line -> line.getMessage().contains("starts without a reset"));
+        }
+    }
+
+    @Test
+    void aRemoteClientKeepsTheReleasedFormOfPositions() {
+        shard.start("client", START, true, target);
+        publish("a");
+        assertThat(target.position).isEqualTo("0 " + shard.feed.end());
+        shard.crash();
+        begin(START, "b");
+        assertThat(target.position).isEqualTo("0 " + shard.feed.end() + " 1");
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
@@ -39,7 +40,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.slf4j.helpers.NOPLogger;
+import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.SubstituteLogger;
 
 /** A group with a real feed and real runners, in one thread. An event is a letter, and the state is all of them. */
 final class ScriptedShard {
@@ -59,8 +61,11 @@ final class ScriptedShard {
 
     final FeedRows feed;
     final List<ProjectionRunner<?>> runners = new ArrayList<>();
+    final Queue<SubstituteLoggingEvent> logged = new ArrayDeque<>();
     String state = "";
     int shards = 1;
+    int number;
+    ScriptedShard firstShard = this;
     int linearizableReads;
 
     private final UUID id = UUID.randomUUID();
@@ -99,6 +104,10 @@ final class ScriptedShard {
         return next;
     }
 
+    void add(Row row) {
+        store.apply(new RowTable.Edit(row.key(), 0, row.value()), ++index);
+    }
+
     void publish(String letters) {
         state += letters;
         for (byte letter : letters.getBytes(UTF_8)) {
@@ -131,8 +140,8 @@ final class ScriptedShard {
                 shard -> target,
                 tasks::add,
                 1,
-                NOPLogger.NOP_LOGGER);
-        runners.add(new ProjectionRunner<>(spec, 0));
+                new SubstituteLogger("p", logged, false));
+        runners.add(new ProjectionRunner<>(spec, number));
     }
 
     /** Kills the first runner, which must be the only one with a worker. */
@@ -168,10 +177,11 @@ final class ScriptedShard {
             case "shards" -> shards;
             case "options" -> OPTIONS;
             case "leads" -> node.equals("n1");
+            case "isRemote" -> node.equals("client");
             case "isStopped" -> false;
             case "readFeed" -> {
                 linearizableReads++;
-                yield soon(() -> answer(given[1]));
+                yield soon(() -> (given[0].equals(0) ? firstShard : this).answer(given[1]));
             }
             case "peekFeed" -> node.equals("client") ? null : soon(() -> answer(given[1]));
             case "awaitFeed" -> waitOneTick((FeedQuery.ReadEvents) given[1]);

@@ -47,6 +47,9 @@ final class ProjectionMutants {
                 Mutant.of("lost offset is a first start", SOURCE, "events are doubled")
                         .patch(PLANNER, "known.hadPosition() ?", "false ?")
                         .caughtByUnitTest(RULES + "aTargetWithoutOffsetAndResetGetsNoEventTwice"),
+                Mutant.of("added shard ignores the others", SOURCE, "it writes beside the data of fewer shards")
+                        .patch("actor/feed/TargetPositions.java", "target.positionOf(0)", "other")
+                        .caughtByUnitTest(RULES + "anAddedShardWritesNothingBesideTheDataOfFewerShards"),
                 Mutant.of("idle projection polls", SOURCE, "its shard never becomes quiescent")
                         .patch("actor/feed/ProjectionRunner.java", "watch(idle);", "poll();")
                         .caughtByUnitTest(RULES + "anIdleProjectionSeldomWakesItsShardAndStillFailsOver"));
