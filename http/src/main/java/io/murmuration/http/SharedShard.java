@@ -6,7 +6,6 @@ import io.murmuration.Feed;
 import io.murmuration.actor.feed.ClientFeed;
 import io.murmuration.actor.feed.FeedCursor;
 import io.murmuration.codec.ValueJson;
-import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.http.json.FeedJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +58,7 @@ final class SharedShard {
     }
 
     FeedCursor<?> events(String after, int pageBytes) {
-        return new FeedCursor<>(feed, number, FeedOffset.parse(after), pageBytes);
+        return FeedCursor.after(feed, number, after, pageBytes);
     }
 
     FeedCursor<?> state() {

@@ -56,9 +56,10 @@ public record ClientFeed<E>(FeedAccess access, Class<E> type, Codec codec) imple
     @Override
     public Source<Event<E>, NotUsed> events(int shard, String after) {
         requireShard(shard);
-        FeedOffset offset = FeedOffset.parse(
+        // An invalid offset fails this call, and not only the stream.
+        var unused = FeedOffset.parse(
                 Objects.requireNonNull(after, "The offset is null; use Feed.START for a new consumer."));
-        return source(() -> new FeedCursor<>(this, shard, offset, pageBytes())).map(item -> (Event<E>) item);
+        return source(() -> FeedCursor.after(this, shard, after, pageBytes())).map(item -> (Event<E>) item);
     }
 
     @Override

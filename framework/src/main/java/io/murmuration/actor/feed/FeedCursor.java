@@ -52,6 +52,9 @@ public final class FeedCursor<E> {
     private FeedOffset pageStart = FeedOffset.START;
     private boolean caughtUp;
 
+    /** Whether a feed has issued the offset. A replica takes a bootstrapped feed's first one for any feed's start. */
+    private boolean exact;
+
     /** Null unless the state is being read. */
     private @Nullable String scan;
 
@@ -73,6 +76,13 @@ public final class FeedCursor<E> {
     public FeedCursor(ClientFeed<E> feed, int shard, String scan, int pageBytes) {
         this(feed, shard, FeedOffset.START, pageBytes);
         this.scan = scan;
+    }
+
+    /** Reads the events after an offset that a consumer has passed. */
+    public static <E> FeedCursor<E> after(ClientFeed<E> feed, int shard, String offset, int pageBytes) {
+        FeedCursor<E> cursor = new FeedCursor<>(feed, shard, FeedOffset.parse(offset), pageBytes);
+        cursor.exact = cursor.offset.count() >= 0 && !offset.equals(Feed.START);
+        return cursor;
     }
 
     /** The offset after all that was returned, or after the state that is being read. Known after the first page. */
@@ -160,10 +170,15 @@ public final class FeedCursor<E> {
     }
 
     private @Nullable List<Feed.Item<E>> eventsIn(FeedQuery.Events page) {
-        if (page.presence() != Presence.RETAINED) {
+        boolean otherStart = exact
+                && offset.count() == 0
+                && page.after().count() == 0
+                && !page.after().equals(offset);
+        if (page.presence() != Presence.RETAINED || otherStart) {
             throw gap(page);
         }
         offset = page.after();
+        exact = true;
         pageStart = offset;
         List<byte[]> rows = eventParts.add(page);
         if (rows == null) {
@@ -236,6 +251,7 @@ public final class FeedCursor<E> {
         misses = 0;
         token = piece.token();
         offset = piece.offset();
+        exact = true;
         if (opened) {
             // The next request tells the replica that its scan was chosen.
             return null;
