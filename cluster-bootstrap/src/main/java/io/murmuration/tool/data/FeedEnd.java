@@ -93,7 +93,8 @@ final class FeedEnd {
         if (hadEvents) {
             // No consumer has this offset, and one that asks for the start learns that events are missing.
             shard.feed = new FeedLoader(new FeedOffset(1, shard.id.getLeastSignificantBits()), shard::add);
-            warnings.accept("The feed restarts empty. Consumers must start from the state, or from the oldest event.");
+            warnings.accept("The number of shards changes, so all events are dropped, and the feed restarts empty."
+                    + " Consumers must start from the state, or from the oldest event.");
         } else if (beginsHistory && shard.start.featureLevel() >= FeatureLevel.KEPT_WORK) {
             // A member with 0.4.0 would not take this for the start.
             shard.feed = new FeedLoader(new FeedOffset(0, shard.id.getLeastSignificantBits()), shard::add);
@@ -103,7 +104,8 @@ final class FeedEnd {
         for (String name : retired) {
             Row row = FeedLoader.retired(name);
             shard.add(row.key(), row.value());
-            warnings.accept("The projection " + name + " will not run. Start it under a new name.");
+            warnings.accept("The projection " + name + " will not run, because the number of shards has changed."
+                    + " Start it under a new name.");
         }
         // A record from 0.4.0 does not tell the state from the oldest or newest event.
         lagging.forEach(name -> warnings.accept("The projection " + name + " has not had all events. Unless it loads"
