@@ -21,6 +21,7 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import io.murmuration.actor.cbor.CborMapping;
 import io.murmuration.actor.cbor.CborSerializer;
 import io.murmuration.codec.cbor.JsonTags;
+import io.murmuration.codec.cbor.MergedEntries;
 import io.murmuration.codec.cbor.WriteMode;
 import io.murmuration.core.apply.tables.ReplyLimits;
 import io.murmuration.core.model.Codec;
@@ -161,17 +162,22 @@ public final class ValueJson {
 
     /** Reads a value of one of the group's types, with its aliases and migrations. */
     public Object read(Text text) throws IOException {
-        return read(formOf(text.type()), text.json(), text.tags());
+        return read(formOf(text.type()).reader(), text.json(), text.tags());
     }
 
     /** Reads a value of a class as this release has it. */
     public Object read(Class<?> type, byte[] json, Map<String, Integer> tags) throws IOException {
-        return read(formOf(type), json, tags);
+        return read(formOf(type).reader(), json, tags);
     }
 
-    private static Object read(Form form, byte[] json, Map<String, Integer> tags) throws IOException {
+    /** Like that, and reports the sets that have lost elements. */
+    public Object read(Class<?> type, byte[] json, Map<String, Integer> tags, MergedEntries merged) throws IOException {
+        return read(merged.watching(formOf(type).reader()), json, tags);
+    }
+
+    private static Object read(ObjectReader reader, byte[] json, Map<String, Integer> tags) throws IOException {
         try (JsonParser in = new JsonTags.Reading(FACTORY.createParser(json), tags)) {
-            Object value = form.reader().readValue(in);
+            Object value = reader.readValue(in);
             if (value == null) {
                 throw JsonMappingException.from(in, "It must not be null.");
             }
@@ -209,7 +215,12 @@ public final class ValueJson {
     }
 
     private Form formOf(CborMapping mapping) {
-        return new Form(mapping, mapping.readerOf(mapping.migrates() ? migrating : current));
+        // A migration may merge keys on purpose.
+        return new Form(
+                mapping,
+                mapping.migrates()
+                        ? mapping.readerOf(migrating)
+                        : new MergedEntries(set -> {}).watching(mapping.readerOf(current)));
     }
 
     private Form formOf(String manifest) {

@@ -70,14 +70,16 @@ final class Application implements AutoCloseable {
      */
     static Application start(Object definition, ClassLoader loader, Config overrides, Runnable finalCheck) {
         Config config = ConfigFactory.parseString(QUIET).withFallback(SerializationSettings.of(loader, overrides));
-        return new Application(
-                definition,
-                loader,
-                ActorSystem.create(
-                        Behaviors.empty(),
-                        "murmuration-tool",
-                        BootstrapSetup.create(config).withClassloader(loader)),
-                finalCheck);
+        ActorSystem<Void> system = ActorSystem.create(
+                Behaviors.empty(),
+                "murmuration-tool",
+                BootstrapSetup.create(config).withClassloader(loader));
+        try {
+            return new Application(definition, loader, system, finalCheck);
+        } catch (RuntimeException refused) {
+            system.terminate();
+            throw refused;
+        }
     }
 
     /** Fails if application code has used a Spring bean that was not created. Call it before publishing a result. */
@@ -90,11 +92,14 @@ final class Application implements AutoCloseable {
     }
 
     Codec codecOf(StateMachine<?> any) {
+        String name = definition instanceof ShardedGroup<?> service
+                ? service.name()
+                : definition instanceof Group<?> group ? group.name() : "unnamed";
         try {
-            return Murmuration.codec(system, Group.of("data", any));
+            return Murmuration.codec(system, Group.of(name, any));
         } catch (IllegalArgumentException refused) {
-            throw CommandException.unusable(
-                    refused.getMessage() + " Check that --class-path has the application's configuration.");
+            throw CommandException.unusable(refused.getMessage()
+                    + " If your nodes start with this definition, add their configuration to --class-path.");
         }
     }
 

@@ -192,6 +192,11 @@ final class BackupBuilder implements Item.Sink, Closeable {
         }
     }
 
+    /** Whether the events and offsets that it has accepted are in the backup. */
+    boolean keepsFeed() {
+        return !reshards && application.machine.options().publishing() != null;
+    }
+
     private int shardOf(String entity, int from, Item item) {
         EntityPlacement rule = placement;
         return rule == null

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.murmuration.codec.ValueJson;
+import io.murmuration.codec.cbor.MergedEntries;
 import io.murmuration.codec.cbor.SealedTypes;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.machine.internal.Kind;
@@ -31,6 +32,7 @@ final class EntityFields {
     final List<ValueField> all = new ArrayList<>();
     private final Application application;
     private final boolean bare;
+    private final MergedEntries merged;
 
     /** Collections get the order of those in the initial entity. */
     private final Map<String, Integer> tags = new HashMap<>();
@@ -39,6 +41,8 @@ final class EntityFields {
         this.application = application;
         this.type = type;
         this.bare = type.isEnum() || type.isArray() || type.getName().startsWith("java.");
+        this.merged =
+                new MergedEntries(set -> options.warn(ValueField.repeatsIn(bare ? WHOLE : set.getMatchingProperty())));
         Map<String, String> initials = new HashMap<>();
         if (initial != null && type.isInstance(initial)) {
             Encoded stored = application.codec.encode(initial);
@@ -94,7 +98,7 @@ final class EntityFields {
         }
         try {
             return application.json.read(
-                    type, (bare ? values.get(0) : json.append('}').toString()).getBytes(UTF_8), tags);
+                    type, (bare ? values.get(0) : json.append('}').toString()).getBytes(UTF_8), tags, merged);
         } catch (IOException invalid) {
             throw BadField.of(invalid, name -> columns.apply(bare ? WHOLE : name));
         }

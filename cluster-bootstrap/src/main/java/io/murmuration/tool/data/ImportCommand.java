@@ -105,6 +105,14 @@ public final class ImportCommand implements Callable<Integer> {
                 readPlain(application, layout, first, tally);
             }
             List<String> warnings = new ArrayList<>(files.warnings());
+            int before = (export == null ? layout : export.layout()).groups();
+            if (before != layout.groups()) {
+                warnings.add("The number of shards changes from " + before + " to " + layout.groups()
+                        + ". To keep it, pass --shards " + before + ".");
+            }
+            if (!builder.keepsFeed()) {
+                tally.omitFeed();
+            }
             warnings.addAll(builder.writeTo(built));
             application.requireNoRefusal();
             staging.publish(built, out);

@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,6 +44,7 @@ record PostgresScalars(Class<?> type, String text, String where, Consumer<String
 
     private static final String CLOCK =
             "(?<time>\\d\\d:\\d\\d:\\d\\d(?<fraction>\\.\\d+)?)(?<offset>Z|[+-]\\d\\d(?::\\d\\d){0,2})?";
+    private static final Pattern ANY_LENGTH = Pattern.compile("[+-]?\\d++(\\.\\d++)?([eE][+-]?\\d++)?");
     private static final Pattern TIME = Pattern.compile(CLOCK);
     private static final Pattern TIMESTAMP =
             Pattern.compile("(?<year>\\d{4,7})(?<day>-\\d\\d-\\d\\d)(?:[T ]" + CLOCK + ")?(?<bc> BC)?");
@@ -90,7 +90,7 @@ record PostgresScalars(Class<?> type, String text, String where, Consumer<String
             }
             throw refused("fits only a double or a float.", "case when abs(%s) < 'Infinity' then %s end");
         }
-        BigDecimal exact = checked(CellText::decimal, "%s::numeric");
+        BigDecimal exact = decimal(digits);
         if (floating && isRounded(exact, nearest(digits))) {
             BigDecimal whole = new BigDecimal(exact.toBigInteger());
             boolean underflows =
@@ -102,10 +102,25 @@ record PostgresScalars(Class<?> type, String text, String where, Consumer<String
             }
             warnings.accept("has fractions that were rounded. To keep all their digits, declare a BigDecimal.");
         }
-        // A float's cast to numeric keeps only 15 digits.
-        return WHOLE.contains(type)
-                ? checked(CellText::whole, "round(%s::text::numeric)").toString()
-                : digits;
+        if (!WHOLE.contains(type)) {
+            return digits;
+        }
+        String whole = whole(digits, exact).toString();
+        return type == Byte.class ? Long.toString(CellText.whole(whole, Byte.MIN_VALUE, Byte.MAX_VALUE)) : whole;
+    }
+
+    /** The advice applies to all rows, so it must not round. A float's direct cast to numeric keeps only 15 digits. */
+    private BigInteger whole(String digits, BigDecimal exact) {
+        try {
+            return CellText.whole(digits);
+        } catch (BadValue invalid) {
+            throw exact.scale() <= 0
+                    ? refused(String.valueOf(invalid.getMessage()), "trim_scale(%s::text::numeric)")
+                    : refused(
+                            invalid.getMessage() + " Declare a BigDecimal, or multiply it into the field's unit."
+                                    + " The factor 100 turns euros into cents; use 1 if the units are the same.",
+                            "trim_scale(%s::text::numeric * 100)");
+        }
     }
 
     private Number nearest(String digits) {
@@ -119,11 +134,16 @@ record PostgresScalars(Class<?> type, String text, String where, Consumer<String
                 && new BigDecimal(nearest.toString()).compareTo(exact) != 0;
     }
 
-    private <T> T checked(Function<String, T> parser, String sql) {
+    private BigDecimal decimal(String digits) {
         try {
-            return parser.apply(text.strip());
+            return CellText.decimal(digits);
         } catch (BadValue invalid) {
-            throw refused(String.valueOf(invalid.getMessage()), sql);
+            throw ANY_LENGTH.matcher(digits).matches()
+                    ? new BadField(
+                            where,
+                            quoted() + "has more than 1,000 digits before or after the point."
+                                    + " Shorten it, or declare a String.")
+                    : refused(String.valueOf(invalid.getMessage()), "%s::numeric");
         }
     }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -38,6 +39,10 @@ final class Tally implements Item.Sink {
             printedAt = System.nanoTime();
             progress.accept("Records so far: " + text() + ".");
         }
+    }
+
+    void omitFeed() {
+        counts.keySet().removeAll(Set.of("feed", "event", "projection"));
     }
 
     String text() {

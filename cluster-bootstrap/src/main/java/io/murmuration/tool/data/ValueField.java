@@ -26,6 +26,10 @@ final class ValueField {
     /** Ends the path of a collection's elements or a map's values. */
     private static final String ELEMENTS = ".*";
 
+    private static final String WITHOUT_NULL_ELEMENTS =
+            "json_agg(x) filter (where x is distinct from null), or array_remove(x, null) for an array x.";
+    private static final String WITHOUT_NULL_VALUES = "json_strip_nulls(to_json(x)) for the map x.";
+
     /** A recursive type has any number of paths, so deeper ones are not kept. */
     private static final int KEPT_DEPTH = 5;
 
@@ -95,7 +99,8 @@ final class ValueField {
                                             ? "."
                                             : ", or pass " + options.advice("--nullable", path) + " to store null.")
                             + (path.endsWith(ELEMENTS)
-                                    ? " To leave it out, write json_agg(x) filter (where x is distinct from null)."
+                                    ? " To leave it out, write "
+                                            + (where.endsWith("]") ? WITHOUT_NULL_ELEMENTS : WITHOUT_NULL_VALUES)
                                     : ""));
         } else if (!wasMissing) {
             wasMissing = true;
@@ -119,7 +124,7 @@ final class ValueField {
             StringJoiner map = new StringJoiner(",", "{", "}");
             JsonLines.fieldsOf(json)
                     .forEach((key, value) ->
-                            map.add(JsonLines.quoted(key) + ":" + element().fromJson(value, where + "." + key)));
+                            map.add(keyOf(key, where) + ":" + element().fromJson(value, where + "." + key)));
             return map.toString();
         } else if (first == '{' && shape == Shape.RECORD) {
             return recordOf(JsonLines.fieldsOf(json), where);
@@ -174,10 +179,24 @@ final class ValueField {
         context.options().warn("The field " + path + " " + predicate);
     }
 
+    static String repeatsIn(String field) {
+        return "A set in the field " + field + " has lost repeated elements.";
+    }
+
+    /** Jackson would round a numeric key, or wrap it around. */
+    private String keyOf(String key, String where) {
+        Class<?> declared = type.getKeyType().getRawClass();
+        if (declared == Byte.class || declared == Float.class || declared == Double.class) {
+            var unused = new PostgresScalars(declared, key, where + "." + key, this::warn).converted();
+        }
+        return JsonLines.quoted(key);
+    }
+
     private String listOf(int size, IntFunction<String> element) {
         List<String> elements = IntStream.range(0, size).mapToObj(element).toList();
         if (type.isTypeOrSubTypeOf(Set.class) && new HashSet<>(elements).size() < size) {
-            warn("is a set, so it has lost repeated elements.");
+            // MergedEntries does not see the sets of the application's own Jackson modules.
+            context.options().warn(repeatsIn(path.split("\\.", 2)[0]));
         }
         return "[" + String.join(",", elements) + "]";
     }

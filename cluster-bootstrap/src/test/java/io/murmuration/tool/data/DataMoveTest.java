@@ -24,6 +24,8 @@ import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.sharding.shard.ShardState;
 import io.murmuration.tool.cli.CommandException;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -52,6 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.TreePMap;
+import picocli.CommandLine;
 
 /** Moves running services, with commands in flight and lost acknowledgements, and lets them continue. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi
@@ -464,6 +467,28 @@ final class DataMoveTest extends DataFiles {
                             .presence())
                     .isEqualTo(FeedQuery.Presence.TRIMMED);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void anImportReportsAnotherShardCountAndCountsOnlyTheEventsThatItKeeps(int shards) throws IOException {
+        FoldedService service = new FoldedService(APPLICATION, layout(3), new Random(1));
+        service.ask(service.shardOf("ann"), null, new Purses.Pay("ann", "shop", 7, ""));
+        StringWriter text = new StringWriter();
+
+        int code = new CommandLine(new ImportCommand())
+                .setOut(new PrintWriter(text))
+                .setErr(new PrintWriter(text))
+                .execute(
+                        export(APPLICATION, service.backUp(next())).toString(),
+                        "--out=" + next(),
+                        "--shards=" + shards,
+                        "--definition=" + Purses.class.getName() + ".machine");
+
+        assertThat(code).as("%s", text).isZero();
+        assertThat(text.toString().contains("event (1)")).as("%s", text).isEqualTo(shards == 3);
+        assertThat(text.toString().contains("from 3 to 2. To keep it, pass --shards 3."))
+                .isEqualTo(shards == 2);
     }
 
     /** A restored record would let a projection that loads the state erase a target with undone events. */

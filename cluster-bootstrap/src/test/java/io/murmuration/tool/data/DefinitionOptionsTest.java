@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.Group;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,6 +37,19 @@ final class DefinitionOptionsTest {
 
     static StateMachine<?> broken() {
         throw new IllegalStateException("It has no fold.");
+    }
+
+    record Untyped(String id, Map<String, Object> fields) implements Command<Void> {}
+
+    @Test
+    void aRefusedTypeNamesTheApplicationsGroup() {
+        Group<?> group = Group.of(
+                "g",
+                Entities.startingFrom(0L, Untyped.class, Untyped::id)
+                        .on(Untyped.class, (count, command, meta) -> Applied.of(count))
+                        .build());
+
+        assertThatThrownBy(() -> Diaries.start(group)).hasMessageContainingAll("group \"g\"", "If your nodes start");
     }
 
     @Test

@@ -12,16 +12,20 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.DayOfWeek;
+import java.time.Duration;
 import java.time.YearMonth;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules for names and missing values hold inside a value too. */
 final class NestedValuesTest extends DataFiles {
@@ -35,12 +39,19 @@ final class NestedValuesTest extends DataFiles {
 
     record Extra(@JsonFormat(pattern = "'01'.MM.yyyy") YearMonth month, Code code) {}
 
+    record Keyed(
+            Optional<Map<Byte, String>> bytes,
+            Optional<Map<Float, String>> floats,
+            Optional<SortedMap<Duration, String>> spans,
+            Optional<Set<DayOfWeek>> days) {}
+
     record Person(
             Address home,
             Optional<List<Address>> former,
             Optional<Map<String, Set<String>>> tags,
             Optional<Payment> payment,
-            Optional<Extra> extra) {}
+            Optional<Extra> extra,
+            Optional<Keyed> keyed) {}
 
     record Touch(String id) implements Command<Void> {}
 
@@ -48,7 +59,13 @@ final class NestedValuesTest extends DataFiles {
 
     @AutoClose
     private static final Application PEOPLE = Diaries.start(Entities.startingFrom(
-                    new Person(NOWHERE, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
+                    new Person(
+                            NOWHERE,
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty()),
                     Touch.class,
                     Touch::id)
             .on(Touch.class, (person, touch, meta) -> Applied.of(person))
@@ -115,9 +132,24 @@ final class NestedValuesTest extends DataFiles {
                 .contains("empty value");
     }
 
-    @Test
-    void aSetWarnsOfWhatItDrops() throws IOException {
-        assertThat(read("", "{'id':1,'tags':{'a':['b','b']}}").warnings())
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            bytes|'1':'a'|'01'|the same key
+            spans|'PT1M':'a'|'PT60S'|the same key
+            bytes|'1':'a','-2':'b'|'200'|not in the range
+            floats|'0.1':'a'|'16777217'|more digits
+            """)
+    void aMapNeverLosesOrChangesAKey(String field, String entries, String key, String problem) throws IOException {
+        String start = "{'id':1,'keyed':{'" + field + "':{" + entries;
+        assertThat(read("", start + "}}}").warnings()).isEmpty();
+        assertThatThrownBy(() -> read("", start + "," + key + ":'c'}}}"))
+                .hasMessageContainingAll("field keyed." + field, problem);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'tags':{'a':['b','b']}", "'keyed':{'days':['monday','MONDAY']}"})
+    void aSetWarnsOfWhatItDrops(String field) throws IOException {
+        assertThat(read("", "{'id':1," + field + "}").warnings())
                 .singleElement()
                 .asString()
                 .contains("repeated");

@@ -58,6 +58,7 @@ final class PostgresImportIT extends DataFiles {
             Optional<String> words,
             Optional<Character> letter,
             Optional<Long> whole,
+            Optional<Map<String, Integer>> counts,
             Optional<BigDecimal> exact,
             Optional<Double> wide,
             Optional<Float> narrow,
@@ -179,7 +180,8 @@ final class PostgresImportIT extends DataFiles {
             new Sample("exact", "(-1234.5)::money", new BigDecimal("-1234.50")),
             new Sample("exact", "'NaN'::numeric", null),
             new Sample("exact", "'-Infinity'::numeric", null),
-            new Sample("whole", "12.00", 12L),
+            new Sample("whole", "12.00", 1200L),
+            new Sample("whole", "12.49", 1249L),
             new Sample("whole", "1234567890123450::float8", 1234567890123450L),
             new Sample("wide", "9007199254740993", 9007199254740992d),
             new Sample("narrow", "16777217", 16777216f),
@@ -296,6 +298,42 @@ final class PostgresImportIT extends DataFiles {
                 .singleElement()
                 .asString()
                 .contains("bytea_output = hex");
+    }
+
+    @Test
+    void theAdviceForAWholeNumberRoundsNoOtherRow() throws Exception {
+        String query = "select n as id, %s from unnest(array[%s]) with ordinality t (whole, n)";
+        String advised = found(
+                "In PostgreSQL, select (.*)\\.$",
+                catchThrowableOfType(CommandException.class, () -> read(CSV, query.formatted("whole", "12.00"), ""))
+                        .getMessage());
+        assertThatThrownBy(() -> read(CSV, query.formatted(advised, "12.00, 0.125"), ""))
+                .hasMessageContainingAll("line 3", "is not a whole number");
+        assertThat(read(CSV, query.formatted(advised.replace("100", "1"), "12.00"), "")
+                        .values())
+                .containsValue(wide("whole", 12L));
+    }
+
+    @Test
+    void aNumberThatIsTooLongGetsNoCast() {
+        assertThatThrownBy(() -> read(CSV, "select 1 as id, 1e1200 as exact", ""))
+                .hasMessageContaining("1,000 digits")
+                .hasMessageNotContaining("::numeric");
+    }
+
+    @Test
+    void aNullInAMapOrArrayHasItsOwnRemedy() throws Exception {
+        psql("create extension if not exists hstore", "");
+        for (String map : List.of("hstore(array['a', null, 'b', '1'])", "jsonb_build_object('a', null, 'b', 1)")) {
+            leaveOut(new Sample("counts", map, Map.of("b", 1)), "json_strip_nulls(to_json(x))");
+        }
+        leaveOut(new Sample("tags", "array['a', null]", List.of("a")), "array_remove(x, null)");
+    }
+
+    private void leaveOut(Sample sample, String advice) throws Exception {
+        assertThatThrownBy(() -> read(CSV, sample.query(), "")).hasMessageContaining(advice);
+        String query = "select id, %s as %s from (%s) s (id, x)".formatted(advice, sample.field(), sample.query());
+        check(sample, read(CSV, query, "").values().get("1"));
     }
 
     @Test

@@ -95,6 +95,17 @@ final class ContainerReader extends JsonDeserializer<Object> implements Contextu
 
     @Override
     public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
+        if (context.getAttribute(MergedEntries.class) instanceof MergedEntries merged
+                && in.currentToken().isStructStart()) {
+            JsonStreamContext source = in.getParsingContext();
+            Object container = read(in, context);
+            merged.check(container, source, context);
+            return container;
+        }
+        return read(in, context);
+    }
+
+    private Object read(JsonParser in, DeserializationContext context) throws IOException {
         int tag = CborTags.current(in);
         boolean tagged = CborTags.isContainer(tag);
         boolean asPairs = tagged && declared.isMapLikeType() && in.isExpectedStartArrayToken();
