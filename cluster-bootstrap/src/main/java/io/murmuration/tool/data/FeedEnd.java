@@ -105,7 +105,8 @@ final class FeedEnd {
             Row row = FeedLoader.retired(name);
             shard.add(row.key(), row.value());
             warnings.accept("The projection " + name + " will not run, because the number of shards has changed."
-                    + " Start it under a new name.");
+                    + " Start it under a new name, with an empty target if it loads the state, and otherwise with"
+                    + " startingAt(Feed.OLDEST).");
         }
         // A record from 0.4.0 does not tell the state from the oldest or newest event.
         lagging.forEach(name -> warnings.accept("The projection " + name + " has not had all events. Unless it loads"

@@ -216,10 +216,13 @@ public final class FeedCursor<E> {
                                 Locale.ROOT,
                                 "The retention of %s has dropped %,d events after the offset %s. Start"
                                         + " again from the state. To keep more, raise the limits in publishing(),"
-                                        + " and set murmuration.entities.storage = disk.",
+                                        + " and set murmuration.entities.storage = disk.%s",
                                 feed.nameOf(shard),
                                 page.after().count() - offset.count(),
-                                offset))
+                                offset,
+                                page.after().count() == 1
+                                        ? " If the service was resharded, that has dropped all earlier events instead."
+                                        : ""))
                 : new FeedException(
                         FeedException.Reason.LOST,
                         "The offset " + offset + " is not in the history of " + feed.nameOf(shard)

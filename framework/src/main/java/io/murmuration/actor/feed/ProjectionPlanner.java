@@ -104,7 +104,11 @@ final class ProjectionPlanner {
             needed = new FeedOffset(known.count(), 0);
         }
         if (origin.hasDropped(needed)) {
-            return gap(needed, "It cannot begin.");
+            return gap(
+                    needed,
+                    start.equals(FeedOffset.START) && !resets
+                            ? "It cannot begin without startingAt(Feed.OLDEST)."
+                            : "It cannot begin.");
         }
         FeedOffset after = start.equals(FeedOffset.NEWEST) ? needed : start;
         return resets ? new Reset(after, "") : new Follow(after, null);
@@ -204,6 +208,9 @@ final class ProjectionPlanner {
     }
 
     private String dropped(FeedOffset after) {
+        if (origin.mayBeginAtResharding()) {
+            return "The feed has begun without the earlier events, as after a resharding.";
+        }
         return String.format(
                 Locale.ROOT,
                 "The retention has dropped %,d events that it needs.",

@@ -398,6 +398,20 @@ final class ProjectionRulesTest {
         assertStopped("a");
     }
 
+    @Test
+    void aReshardingIsNotBlamedOnTheRetention() {
+        shard = ScriptedShard.resharded("a");
+        begin(START, "b");
+        assertStopped("", ACCEPT_GAP);
+        assertThat(shard.record().failure())
+                .contains("resharding", "Feed.OLDEST")
+                .doesNotContain("retention");
+
+        shard.crash();
+        begin(OLDEST, "c");
+        assertCurrent("bc");
+    }
+
     /** Fills shard 0 of two on a node, imports three shards, and continues with the added one. */
     private void addShardAfterRehearsalOn(String node) {
         shard.shards = 2;

@@ -83,10 +83,18 @@ final class ScriptedShard {
     }
 
     static ScriptedShard imported(String state) {
+        return built(state, 0);
+    }
+
+    static ScriptedShard resharded(String state) {
+        return built(state, 1);
+    }
+
+    private static ScriptedShard built(String state, long firstCount) {
         ScriptedShard file = new ScriptedShard(FeatureLevel.LATEST);
         file.state = state;
         var unused = new FeedLoader(
-                new FeedOffset(0, file.id.getLeastSignificantBits()),
+                new FeedOffset(firstCount, file.id.getLeastSignificantBits()),
                 (key, value) -> file.store.apply(new RowTable.Edit(key, 0, value), 1));
         return file.restored();
     }

@@ -27,6 +27,14 @@ public record FeedOrigin(FeedOffset first, int featureLevel, FeedHistory history
         return new FeedQuery.Events(FeedQuery.Presence.LOST, first, end, List.of(row));
     }
 
+    /** A resharded feed begins at the count 1, which stands for all events of the old shards. */
+    public boolean mayBeginAtResharding() {
+        return first.count() == 1
+                && history.forks().stream()
+                        .limit(1)
+                        .anyMatch(fork -> fork.end().equals(first) && fork.tag() != first.tag());
+    }
+
     /** Whether events after an offset are gone. */
     public boolean hasDropped(FeedOffset after) {
         return after.count() >= 0 && after.count() < first.count();
