@@ -96,6 +96,7 @@ final class JdbcTarget<E> implements Target<E> {
         String[] position = {""};
         transact(NETWORK_MILLIS, connection -> {
             String stored = stored(connection, shard);
+            SupersededOffsets.requireUnmarked(stored);
             partial = stored != null && stored.startsWith(PARTIAL);
             if (stored == null) {
                 update(
@@ -115,7 +116,7 @@ final class JdbcTarget<E> implements Target<E> {
         transact(
                 NETWORK_MILLIS,
                 connection -> position[0] = Objects.requireNonNullElse(stored(connection, otherShard), ""));
-        return position[0].replace(PARTIAL, "");
+        return position[0].replace(PARTIAL, "").replace(SupersededOffsets.MARK, "");
     }
 
     @Override
@@ -126,6 +127,11 @@ final class JdbcTarget<E> implements Target<E> {
     @Override
     public void write(String from, String to, boolean resets, List<Feed.Item<E>> items) throws Exception {
         Handler<Integer> reset = resets ? handlers.reset() : null;
+        int shards = from.isEmpty() ? Target.shardsOf(to) : 0;
+        if (shards > 0) {
+            // Apart from the handlers' transaction, because all shards lock the same rows.
+            transact(NETWORK_MILLIS, connection -> SupersededOffsets.markAll(connection, service, name, shards));
+        }
         String mark = PARTIAL + from;
         transact(resets ? RESET_MILLIS : NETWORK_MILLIS, connection -> {
             // A reset also discards the part of a batch.

@@ -117,6 +117,30 @@ final class JdbcTargetIT {
                 .toList();
     }
 
+    @Test
+    void aProjectionStopsOnceAnotherNumberOfShardsHasWrittenToItsDatabase() throws Exception {
+        String ofTwo = "0 1-0000000000000001 2";
+        Target<Integer> old = open(COPY, TRUNCATE);
+        old.write("", ofTwo, false, events(1));
+        open(url, "sibling", COPY, null).write("", ofTwo, false, List.of());
+        Target<Integer> remote = open(url, "remote", COPY, null);
+        remote.write("", "0 1-0000000000000001", false, List.of());
+        assertThat(old.open()).isEqualTo(ofTwo);
+
+        for (String name : List.of("copy-3", "sibling-3")) {
+            open(url, name, COPY, null).write("", "0 loading 1 a 3", false, List.of());
+        }
+
+        assertThatThrownBy(old::open).hasMessageContainingAll("another number of shards", "new name");
+        assertThatThrownBy(() -> old.write(ofTwo, ofTwo, true, events(2))).isInstanceOf(SQLException.class);
+        assertThat(copied()).containsExactly(1);
+        assertThat(old.positionOf(0)).isEqualTo(ofTwo);
+        assertThat(sql("SELECT projection FROM murmuration_offsets WHERE progress LIKE 'superseded 0 %'"))
+                .containsExactlyInAnyOrder("copy", "sibling");
+        sql("UPDATE murmuration_offsets SET progress = replace(progress, 'superseded ', '')");
+        assertThat(old.open()).isEqualTo(ofTwo);
+    }
+
     static Stream<Handler<Integer>> endings() {
         return Stream.of(
                 (connection, n) -> connection

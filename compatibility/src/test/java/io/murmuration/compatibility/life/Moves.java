@@ -64,6 +64,10 @@ final class Moves {
     /** A backup from before a resharding needs the shards and the projections of that time. */
     private static void restoreEarlier(Life life) throws IOException {
         Saved saved = life.earlier;
+        if (saved.release().projections != life.release.projections) {
+            // Each report has its own rows, and the history may keep undone events.
+            List.of(saved.release().report(), saved.release().history()).forEach(life.targets.database::reinstate);
+        }
         life.release = life.release.with(next -> {
             next.shards = saved.release().shards;
             next.projections = saved.release().projections;

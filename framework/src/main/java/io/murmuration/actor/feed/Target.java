@@ -39,4 +39,13 @@ public interface Target<E> {
     }
 
     default void close() {}
+
+    /** The number of shards of the service that wrote a position, or 0 if the text does not tell. */
+    static int shardsOf(String position) {
+        try {
+            return Position.parse(position).shards();
+        } catch (IllegalArgumentException malformed) {
+            return 0;
+        }
+    }
 }
