@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +89,20 @@ final class EntityColumns {
     }
 
     String expected() {
-        return key.expected() + " The fields are " + fieldNames + ".";
+        return key.expected() + " The fields are " + fieldNames + "." + otherRelations();
+    }
+
+    /** Columns that do not fit may mean that the name before the file was forgotten. */
+    private String otherRelations() {
+        List<String> names = Stream.concat(
+                        application.kinds().all().stream().skip(1).map(Kind::name),
+                        application.kinds().rowTypes().keySet().stream())
+                .distinct()
+                .sorted()
+                .toList();
+        return names.isEmpty() || !options.file.name().isEmpty()
+                ? ""
+                : " If the file is for one of " + names + ", write that name first: NAME=" + options.file.path() + ".";
     }
 
     /** Called after the last line. */
@@ -127,8 +141,9 @@ final class EntityColumns {
                     && !ColumnOptions.lists(fieldNames, name)) {
                 throw new BadField(
                         names.get(at),
-                        (owner == null ? "The entity" : "The row") + " has no such field, but " + fieldNames
-                                + ". Rename it, or pass " + options.advice("--ignore", names.get(at)) + ".");
+                        (owner == null ? "The entity" : "The row") + " has no such field, but " + fieldNames + "."
+                                + otherRelations() + " Rename the column, or pass "
+                                + options.advice("--ignore", names.get(at)) + ".");
             }
         }
         Map<EntityFields, List<Integer>> fields = new LinkedHashMap<>();

@@ -99,7 +99,13 @@ final class KeyColumn {
         String key = isNumber && !keepsZeros && !text.isBlank()
                 ? CellText.whole(text.strip()).toString()
                 : text;
-        if (!Keys.isValid(key)) {
+        if (key.isEmpty()) {
+            throw new BadField(
+                    column,
+                    "It has no value, but "
+                            + (role == Role.OWNER ? "a row needs the key of its entity" : "it is the key")
+                            + ". Supply one, or leave the record out, as with: where " + column + " is not null");
+        } else if (!Keys.isValid(key)) {
             throw new BadField(column, "A key must have 1 to " + Keys.LENGTH_MAX + " characters of valid Unicode.");
         } else if (!key.equals(key.strip())) {
             String problem = " begins or ends with a space, as in a char(n). Remove that with trim(" + column + ").";

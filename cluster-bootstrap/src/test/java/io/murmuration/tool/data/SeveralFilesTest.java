@@ -94,7 +94,13 @@ final class SeveralFilesTest extends DataFiles {
         assertThatThrownBy(() -> build(customers, "orders=" + orders, "orders=" + again))
                 .hasMessageContainingAll(again + ", line 2", "is repeated", orders + ", line 3");
         assertThatThrownBy(() -> read("", "orders=" + file("id,customer,cents\n7,,6\n")))
-                .hasMessageContaining("line 2, field customer");
+                .hasMessageContainingAll("line 2, field customer", "where customer is not null");
+    }
+
+    @Test
+    void aFileWithoutItsTablesNameIsToldOfTheTables() throws IOException {
+        String orders = file("id,customer_id,cents\n7,1,5\n");
+        assertThatThrownBy(() -> read("", orders)).hasMessageContainingAll("reviews]", "NAME=" + orders);
     }
 
     @Test
