@@ -192,6 +192,11 @@ final class BackupBuilder implements Item.Sink, Closeable {
         }
     }
 
+    @Override
+    public void stateWasEdited() {
+        feedEnd.edited = true;
+    }
+
     /** Whether the events and offsets that it has accepted are in the backup. */
     boolean keepsFeed() {
         return !reshards && application.machine.options().publishing() != null;

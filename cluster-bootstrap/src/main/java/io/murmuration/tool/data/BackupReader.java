@@ -6,6 +6,7 @@ import io.murmuration.BackupInfo;
 import io.murmuration.core.apply.feed.EventRow;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedTable;
+import io.murmuration.core.apply.feed.ProjectionNotes.Standing;
 import io.murmuration.core.apply.feed.ProjectionRecord;
 import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.apply.tables.IdempotencyKeys;
@@ -213,7 +214,11 @@ final class BackupReader {
         ProjectionRecord projection = FeedLoader.projectionOf(row);
         if (projection != null) {
             return new Item.Projection(
-                    projection.name(), projection.count(), projection.notes().loadsState(), projection.isRetired());
+                    projection.name(),
+                    projection.count(),
+                    projection.notes().loadsState(),
+                    projection.isRetired(),
+                    projection.notes().standing() == Standing.EDITED);
         }
         if (Incarnations.Reader.reads(row.key())) {
             Incarnations.Awaited awaited = requests.next(row.key(), new String(row.value(), UTF_8));

@@ -137,12 +137,18 @@ final class ExportReader {
     void readInto(Item.Sink sink) throws IOException {
         sink.begin(cut);
         try {
-            for (ExportLine line = next(); !line.text("record").equals("end"); line = next()) {
+            StateChecksum checksum = new StateChecksum();
+            ExportLine line = next();
+            for (; !line.text("record").equals("end"); line = next()) {
+                checksum.add(line::at, ValueJson.FACTORY.createParser(line.value()));
                 if (isDropped(line, sink)) {
                     continue;
                 }
                 Item item = itemOf(line);
                 sink.accept(exportedShards.of(line, item), item, lines.number());
+            }
+            if (line.has("meta.checksum") && !line.text("meta.checksum").equals(checksum.text())) {
+                sink.stateWasEdited();
             }
             if (lines.next() != null) {
                 throw new BadField("", "It follows the record \"end\". Move it before that.");
@@ -202,7 +208,8 @@ final class ExportReader {
                         }),
                         line.signed("meta.count"),
                         line.at("meta.loadsState").asBoolean(),
-                        line.at("meta.retired").asBoolean());
+                        line.at("meta.retired").asBoolean(),
+                        line.at("meta.edited").asBoolean());
             case "dropped" -> droppedOf(line.key("name"));
             case "feed" -> new Item.FeedStart(offsetOf(line));
             case "event" ->

@@ -10,7 +10,9 @@ import io.murmuration.core.model.EncodedState;
 import io.murmuration.machine.internal.Incarnations;
 import io.murmuration.machine.internal.TimerKey;
 import io.murmuration.tool.cli.Output;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Map;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ExportWriter implements Item.Sink {
     private final Application application;
     private final OutputStream out;
+    private final StateChecksum checksum = new StateChecksum();
     private @Nullable ExportedShards shards;
 
     ExportWriter(Application application, OutputStream out) {
@@ -97,6 +100,10 @@ final class ExportWriter implements Item.Sink {
         }
         // A value may be a whole state, so it is not copied into the tree.
         byte[] start = ValueJson.bytesOf(line.put("type", value.type()));
+        // Jackson's parser of bytes refuses an unpaired surrogate in a name.
+        checksum.add(
+                line::path,
+                ValueJson.FACTORY.createParser(new InputStreamReader(new ByteArrayInputStream(value.json()), UTF_8)));
         out.write(start, 0, start.length - 1);
         out.write(",\"value\":".getBytes(UTF_8));
         out.write(value.json());
@@ -154,6 +161,9 @@ final class ExportWriter implements Item.Sink {
             meta.put("count", projection.count())
                     .put("loadsState", projection.loadsState())
                     .put("retired", projection.retired());
+            if (projection.edited()) {
+                meta.put("edited", true);
+            }
             return null;
         } else if (item instanceof Item.Dropped dropped) {
             line.put("name", dropped.relation());
@@ -217,7 +227,7 @@ final class ExportWriter implements Item.Sink {
 
     /** Marks the file as complete. */
     void end() throws IOException {
-        write(line("end"));
+        write(line("end").set("meta", Output.object().put("checksum", checksum.text())));
     }
 
     private static ObjectNode line(String record) {

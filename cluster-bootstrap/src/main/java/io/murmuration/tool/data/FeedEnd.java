@@ -32,6 +32,9 @@ final class FeedEnd {
     private boolean hadEvents;
     private boolean resharded;
 
+    /** Whether the state has changes for which there are no events. */
+    boolean edited;
+
     /** Takes the items of the old feeds, in which projections come first, and returns false for any other. */
     boolean takes(int shard, Item item, boolean reshards) {
         resharded = reshards;
@@ -80,9 +83,11 @@ final class FeedEnd {
             }
             FeedOffset offset =
                     offsets.getOrDefault(new Place(shard.number, each.count()), new FeedOffset(each.count(), 0));
-            Row row = each.loadsState() && (end > 0 || each.count() != 0)
-                    ? FeedLoader.unverified(each.name(), offset)
-                    : FeedLoader.reached(each.name(), offset, each.loadsState());
+            Row row = each.loadsState() && (edited || each.edited())
+                    ? FeedLoader.edited(each.name(), offset)
+                    : each.loadsState() && (end > 0 || each.count() != 0)
+                            ? FeedLoader.unverified(each.name(), offset)
+                            : FeedLoader.reached(each.name(), offset, each.loadsState());
             shard.add(row.key(), row.value());
         }
     }
@@ -100,6 +105,11 @@ final class FeedEnd {
             shard.feed = new FeedLoader(new FeedOffset(0, shard.id.getLeastSignificantBits()), shard::add);
         } else {
             keepRecords(shard);
+        }
+        if (edited && !resharded) {
+            warnings.accept("The state in the export was edited, and the feed has no events for that. Projections that"
+                    + " load the state will stop until you rebuild them. Other consumers that have loaded it,"
+                    + " such as browsers, must load it again.");
         }
         for (String name : retired) {
             Row row = FeedLoader.retired(name);

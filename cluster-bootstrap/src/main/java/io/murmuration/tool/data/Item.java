@@ -31,6 +31,9 @@ sealed interface Item {
 
         /** {@code origin} says where the item was read, for an error that shows only later. */
         void accept(int shard, Item item, long origin) throws IOException;
+
+        /** Follows the items if they have changes of the state for which there are no events. */
+        default void stateWasEdited() {}
     }
 
     /** Where and when the data was taken, and its description if it has one. */
@@ -111,6 +114,9 @@ sealed interface Item {
 
     record Event(String key, FeedOffset offset, long timeMillis, long ageMillis, Encoded value) implements Item {}
 
-    /** A projection, with the number of events that it has had, and whether the state can replace the others. */
-    record Projection(String name, long count, boolean loadsState, boolean retired) implements Item {}
+    /**
+     * A projection, with the number of events that it has had, and whether the state can replace the others.
+     * {@code edited} means that its target has the state from before an export was edited.
+     */
+    record Projection(String name, long count, boolean loadsState, boolean retired, boolean edited) implements Item {}
 }

@@ -41,6 +41,11 @@ final class Tally implements Item.Sink {
         }
     }
 
+    @Override
+    public void stateWasEdited() {
+        target.stateWasEdited();
+    }
+
     void omitFeed() {
         counts.keySet().removeAll(Set.of("feed", "event", "projection"));
     }

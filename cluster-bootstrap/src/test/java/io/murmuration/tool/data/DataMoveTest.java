@@ -491,6 +491,25 @@ final class DataMoveTest extends DataFiles {
                 .isEqualTo(shards == 2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"':-7',': -7',NEW", "':-7',':-8',EDITED", "'.*\"row\".*','',EDITED"})
+    void anEditOfTheStateIsRecordedForAProjectionThatHasLoadedIt(String from, String to, Standing standing)
+            throws IOException {
+        FoldedService service = new FoldedService(APPLICATION, layout(1), new Random(1));
+        service.ask(0, null, new Purses.Pay("ann", "shop", 7, ""));
+        String line = "{'record':'projection','shard':0,'name':'sales','meta':{'count':1,'loadsState':true}}\n";
+        String text = Files.readString(export(APPLICATION, service.backUp(next())))
+                .replaceFirst(".*\"feed\".*", line.replace('\'', '"') + "$0");
+        Path imported = importAs(APPLICATION, Files.writeString(next(), text.replaceFirst(from, to)), layout(1));
+
+        FoldedService movedAgain = new FoldedService(APPLICATION, layout(1), new Random(2))
+                .restore(move(APPLICATION, imported, layout(1), true));
+
+        assertThat(movedAgain.shards.get(0).feed().view("sales", true, 0).projections())
+                .extracting(lag -> lag.projection().notes().standing())
+                .containsExactly(standing);
+    }
+
     /** A restored record would let a projection that loads the state erase a target with undone events. */
     @ParameterizedTest
     @CsvSource({"false,1,RESTORED", "true,1,NEW", "true,0,NEW"})

@@ -60,6 +60,9 @@ public record ProjectionAdmin(FeedAccess access, Duration timeout) {
         if (standing == Standing.RESHARDED) {
             return ProjectionRecord.RESHARDED;
         }
+        if (standing == Standing.EDITED && known.needsOperator() && !acceptsGap) {
+            return known.failure();
+        }
         return standing == Standing.GAP && known.needsOperator() && !acceptsGap
                 ? "The projection " + known.name() + " may miss events if it is resumed. " + known.failure()
                 : null;

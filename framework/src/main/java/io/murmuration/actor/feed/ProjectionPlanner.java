@@ -64,6 +64,13 @@ final class ProjectionPlanner {
         if (offset == null) {
             return known.hadPosition() ? withoutPosition() : begin(canRefill());
         }
+        if (lacksEdits() && notes.request() != Request.ACCEPT_GAP) {
+            return new Stop(
+                    Standing.EDITED,
+                    "The service was imported from an edited export, and the target lacks those edits. Run "
+                            + command("rebuild", "") + " to erase and refill the target, or "
+                            + command("resume", " --accept-gap") + " to keep it.");
+        }
         if (offset.count() == 0 && !spec.loadsState() && stored.left() == null) {
             // The target has had no event, so it fits every history.
             return origin.hasDropped(offset) ? overtaken(offset) : retained(origin.first());
@@ -73,6 +80,14 @@ final class ProjectionPlanner {
             case TRIMMED -> overtaken(offset);
             case LOST -> foreign(offset);
         };
+    }
+
+    private boolean lacksEdits() {
+        return notes.standing() == Standing.EDITED && spec.loadsState() && !isJustRebuilt();
+    }
+
+    private boolean isJustRebuilt() {
+        return stored.generation() == known.wanted() && known.wanted() > known.generation();
     }
 
     private boolean isRebuildDue() {
@@ -116,7 +131,7 @@ final class ProjectionPlanner {
 
     private Plan withoutPosition() {
         String problem = "The target has no offset, although the projection has run.";
-        if (mayReset() && !notes.standing().needsOperator()) {
+        if (mayReset() && (lacksEdits() || !notes.standing().needsOperator())) {
             return refill(problem);
         }
         return known.count() == 0
@@ -129,8 +144,7 @@ final class ProjectionPlanner {
 
     /** All bootstrapped feeds begin at the same offset, whatever their state is, so only the record can tell. */
     private boolean isOwnStart(FeedOffset offset) {
-        boolean justRebuilt = stored.generation() == known.wanted() && known.wanted() > known.generation();
-        boolean recorded = notes.standing().isTrusted() || notes.standing() == Standing.RESTORED || justRebuilt;
+        boolean recorded = notes.standing().isTrusted() || notes.standing() == Standing.RESTORED || isJustRebuilt();
         return offset.equals(origin.first()) && (recorded || !offset.equals(FeedOffset.START));
     }
 

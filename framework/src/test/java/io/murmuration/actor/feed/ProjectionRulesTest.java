@@ -412,6 +412,28 @@ final class ProjectionRulesTest {
         assertCurrent("bc");
     }
 
+    @Test
+    void theStateFromBeforeAnEditIsNeitherCurrentNorErased() {
+        begin(STATE, "ab");
+        ScriptedShard file = shard;
+        file.state = "b";
+        file.add(FeedLoader.edited("p", file.feed.end()));
+        runOn(file.restored());
+        runOn(shard.restored());
+        assertStopped("ab", REBUILD, ACCEPT_GAP);
+        assertThatThrownBy(() -> resume(false)).hasMessageContaining("edited export");
+        resume(true);
+        assertCurrent("ab");
+
+        runOn(file.restored());
+        rebuild();
+        assertCurrent("b");
+
+        target = new Letters();
+        runOn(file.restored());
+        assertCurrent("b");
+    }
+
     /** Fills shard 0 of two on a node, imports three shards, and continues with the added one. */
     private void addShardAfterRehearsalOn(String node) {
         shard.shards = 2;

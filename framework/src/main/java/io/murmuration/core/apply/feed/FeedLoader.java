@@ -56,9 +56,18 @@ public final class FeedLoader {
 
     /** Records only that a projection which loads the state has written to its target. */
     public static Row unverified(String projection, FeedOffset offset) {
+        return written(projection, offset, ProjectionNotes.Standing.NEW);
+    }
+
+    /** Records that the state was edited after a projection had loaded it. */
+    public static Row edited(String projection, FeedOffset offset) {
+        return written(projection, offset, ProjectionNotes.Standing.EDITED);
+    }
+
+    private static Row written(String projection, FeedOffset offset, ProjectionNotes.Standing standing) {
         var known = new ProjectionRecord(
                 projection, 1, 0, "", 0, 0, offset.count(), 0, ProjectionRecord.Rebuilds.ALWAYS, "");
-        return rowOf(known.with(known.notes().with(ProjectionNotes.Standing.NEW).withReached(offset)));
+        return rowOf(known.with(known.notes().with(standing).withReached(offset)));
     }
 
     private static Row rowOf(ProjectionRecord projection) {

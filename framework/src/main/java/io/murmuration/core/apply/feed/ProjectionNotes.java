@@ -37,11 +37,13 @@ public record ProjectionNotes(
         FORKED,
         /** It may miss events if it is resumed. */
         GAP,
+        /** It has the state from before an export was edited. */
+        EDITED,
         /** It was written by another number of shards. */
         RESHARDED;
 
         public boolean needsOperator() {
-            return this == FORKED || this == GAP || this == RESHARDED;
+            return this == FORKED || this == GAP || this == EDITED || this == RESHARDED;
         }
 
         public boolean isUnseen() {
