@@ -392,7 +392,7 @@ final class ProjectionRulesTest {
         shard.shards = 3;
         begin(STATE, "a");
         runOn(ScriptedShard.imported("b"));
-        assertThat(shard.record().failure()).contains("new name");
+        assertThat(shard.record().failure()).contains("new name", "First empty its tables");
         assertThatThrownBy(this::rebuild).hasMessageContaining("new name");
         assertThatThrownBy(() -> resume(true)).hasMessageContaining("new name");
         assertStopped("a");

@@ -31,7 +31,8 @@ public record ProjectionRecord(
         String failure) {
     /** Why a target with the data of other shards can be neither rebuilt nor resumed. */
     public static final String RESHARDED = "The number of shards has changed, so it would count data twice. Start it"
-            + " under a new name, and forget this one.";
+            + " under a new name, and forget this one. First empty its tables or topic, because no reset erases the"
+            + " data of other shards. Keep them only if it does not load the state, and you need their events.";
 
     private static final int FAILURE_CHARS_MAX = 600;
     private static final int FIELDS = 10;
