@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.codec.json.BadValue;
 import io.murmuration.codec.json.CellText;
+import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.machine.Keys;
 import io.murmuration.tool.cli.Output;
 import java.time.DateTimeException;
@@ -79,6 +80,14 @@ final class ExportLine {
         } catch (BadValue invalid) {
             throw new BadField(name, "It " + invalid.getMessage());
         }
+    }
+
+    FeedOffset offset(String name) {
+        FeedOffset offset = parsed(name, FeedOffset::parse);
+        if (offset.count() < 0) {
+            throw new BadField(name, "It must be the offset of an event.");
+        }
+        return offset;
     }
 
     long count(String name) {

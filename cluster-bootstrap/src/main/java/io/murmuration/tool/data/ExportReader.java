@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.codec.ValueJson;
 import io.murmuration.core.apply.entities.RowTable;
-import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Codec;
@@ -138,6 +137,7 @@ final class ExportReader {
         sink.begin(cut);
         try {
             StateChecksum checksum = new StateChecksum();
+            ExportedFeeds feeds = new ExportedFeeds(sink);
             ExportLine line = next();
             for (; !line.text("record").equals("end"); line = next()) {
                 checksum.add(line::at, ValueJson.FACTORY.createParser(line.value()));
@@ -145,8 +145,9 @@ final class ExportReader {
                     continue;
                 }
                 Item item = itemOf(line);
-                sink.accept(exportedShards.of(line, item), item, lines.number());
+                feeds.accept(exportedShards.of(line, item), item, lines.number());
             }
+            feeds.finish(line, cut.layout().groups(), lines.number());
             if (line.has("meta.checksum") && !line.text("meta.checksum").equals(checksum.text())) {
                 sink.stateWasEdited();
             }
@@ -211,24 +212,16 @@ final class ExportReader {
                         line.at("meta.retired").asBoolean(),
                         line.at("meta.edited").asBoolean());
             case "dropped" -> droppedOf(line.key("name"));
-            case "feed" -> new Item.FeedStart(offsetOf(line));
+            case "feed" -> new Item.FeedStart(line.offset("name"));
             case "event" ->
                 new Item.Event(
                         line.text("key"),
-                        offsetOf(line),
+                        line.offset("name"),
                         line.time("meta.time"),
                         line.count("meta.ageMillis"),
                         encodedOf(line));
             default -> throw new BadField("record", "An export has no such record here.");
         };
-    }
-
-    private static FeedOffset offsetOf(ExportLine line) {
-        FeedOffset offset = line.parsed("name", FeedOffset::parse);
-        if (offset.count() < 0) {
-            throw new BadField("name", "It must be the offset of an event.");
-        }
-        return offset;
     }
 
     private Item droppedOf(String relation) {

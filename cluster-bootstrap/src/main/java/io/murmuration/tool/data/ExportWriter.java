@@ -27,7 +27,11 @@ final class ExportWriter implements Item.Sink {
     private final Application application;
     private final OutputStream out;
     private final StateChecksum checksum = new StateChecksum();
+    private final ObjectNode feedEnds = Output.object();
     private @Nullable ExportedShards shards;
+
+    /** Below feature level 7, an export is exactly that of 0.4.0. */
+    private boolean describesEnd;
 
     ExportWriter(Application application, OutputStream out) {
         this.application = application;
@@ -74,6 +78,7 @@ final class ExportWriter implements Item.Sink {
                     .put("keyBytes", Long.toString(shard.retention().bytes()));
             if (shard.featureLevel() > Item.Shard.LEVEL_MIN) {
                 meta.put("featureLevel", shard.featureLevel());
+                describesEnd = true;
             }
             write(line("shard")
                     .put("shard", number)
@@ -88,6 +93,9 @@ final class ExportWriter implements Item.Sink {
         ObjectNode meta = Output.object();
         ValueJson.Text value = describe(item, line, meta);
         Objects.requireNonNull(shards).mark(shard, line, meta);
+        if (item instanceof Item.FeedStart || item instanceof Item.Event) {
+            feedEnds.set(Integer.toString(shard), line.get("name"));
+        }
         if (value == null) {
             write(meta.isEmpty() ? line : line.set("meta", meta));
             return;
@@ -227,7 +235,11 @@ final class ExportWriter implements Item.Sink {
 
     /** Marks the file as complete. */
     void end() throws IOException {
-        write(line("end").set("meta", Output.object().put("checksum", checksum.text())));
+        ObjectNode line = line("end");
+        if (describesEnd) {
+            line.putObject("meta").put("checksum", checksum.text()).set("feedEnds", feedEnds);
+        }
+        write(line);
     }
 
     private static ObjectNode line(String record) {

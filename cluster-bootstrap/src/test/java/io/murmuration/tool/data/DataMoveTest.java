@@ -510,6 +510,29 @@ final class DataMoveTest extends DataFiles {
                 .containsExactly(standing);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"event", "(event|feed)"})
+    void removingEventsFromAnExportNeverRewindsTheFeed(String records) throws IOException {
+        FoldedService service = new FoldedService(APPLICATION, layout(1), new Random(1));
+        service.ask(0, null, new Purses.Pay("ann", "shop", 7, ""));
+        service.ask(0, null, new Purses.Pay("bob", "shop", 7, ""));
+        String text = Files.readString(export(APPLICATION, service.backUp(next())));
+        Path none = Files.writeString(next(), text.replaceAll(".*\"" + records + "\".*", ""));
+        Path first = Files.writeString(next(), text.replaceAll(".*\"event\".*\"2-.*", ""));
+
+        FeedRows feed = new FoldedService(APPLICATION, layout(1), new Random(2))
+                .restore(importAs(APPLICATION, none, layout(1)))
+                .shards
+                .get(0)
+                .feed();
+
+        assertThat(feed.end()).isEqualTo(service.shards.get(0).feed().end());
+        assertThat(feed.read(new FeedQuery.ReadEvents(FeedOffset.START, 1)).presence())
+                .isEqualTo(FeedQuery.Presence.TRIMMED);
+        assertThatThrownBy(() -> importAs(APPLICATION, first, layout(1)))
+                .hasMessageContaining("last events of shard 0");
+    }
+
     /** A restored record would let a projection that loads the state erase a target with undone events. */
     @ParameterizedTest
     @CsvSource({"false,1,RESTORED", "true,1,NEW", "true,0,NEW"})
