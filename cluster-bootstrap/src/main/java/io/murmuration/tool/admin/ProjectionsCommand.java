@@ -156,7 +156,12 @@ public final class ProjectionsCommand extends RemoteCommand {
         if (found.feeds().size() > 1) {
             throw CommandException.unusable("The node has several feeds. Choose one with --service or --group.");
         } else if (action == Action.REBUILD) {
-            requireConfirmed(name, confirm, "This discards what " + projection + " has written, and writes it again.");
+            requireConfirmed(
+                    name,
+                    confirm,
+                    "This discards what " + projection + " has written. It then begins like a new projection:"
+                            + " with the state if it loads that, and otherwise with the retained events."
+                            + " With startingAt(Feed.NEWEST), it writes none of them again.");
         } else if (action == Action.RESUME) {
             requireConfirmed(name, confirm, "The target of " + projection + " keeps any events that were undone.");
         }
