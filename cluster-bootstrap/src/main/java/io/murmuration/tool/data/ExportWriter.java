@@ -30,8 +30,8 @@ final class ExportWriter implements Item.Sink {
     private final ObjectNode feedEnds = Output.object();
     private @Nullable ExportedShards shards;
 
-    /** Below feature level 7, an export is exactly that of 0.4.0. */
-    private boolean describesEnd;
+    /** Below feature level 7, an export has the fields of 0.4.0, except for own routing. */
+    private boolean extended;
 
     ExportWriter(Application application, OutputStream out) {
         this.application = application;
@@ -61,7 +61,8 @@ final class ExportWriter implements Item.Sink {
             source.put("schema", cut.schema().text());
         }
         shards = new ExportedShards(application, layout);
-        shards.markSource(source);
+        extended = cut.shards().stream().anyMatch(shard -> shard.featureLevel() > Item.Shard.LEVEL_MIN);
+        shards.markSource(source, extended);
         write(line("source")
                 .put("name", layout.name())
                 .put("value", layout.describe())
@@ -78,7 +79,6 @@ final class ExportWriter implements Item.Sink {
                     .put("keyBytes", Long.toString(shard.retention().bytes()));
             if (shard.featureLevel() > Item.Shard.LEVEL_MIN) {
                 meta.put("featureLevel", shard.featureLevel());
-                describesEnd = true;
             }
             write(line("shard")
                     .put("shard", number)
@@ -236,7 +236,7 @@ final class ExportWriter implements Item.Sink {
     /** Marks the file as complete. */
     void end() throws IOException {
         ObjectNode line = line("end");
-        if (describesEnd) {
+        if (extended) {
             line.putObject("meta").put("checksum", checksum.text()).set("feedEnds", feedEnds);
         }
         write(line);

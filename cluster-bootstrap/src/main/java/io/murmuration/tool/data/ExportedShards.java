@@ -33,8 +33,9 @@ final class ExportedShards {
         declared = own != null && own.isSharded();
     }
 
-    void markSource(ObjectNode meta) {
-        if (service != null) {
+    /** Without {@code extended}, only own routing is marked. */
+    void markSource(ObjectNode meta, boolean extended) {
+        if (service != null && (extended || !service.routesByEntityKey())) {
             meta.put("ownRouting", !service.routesByEntityKey());
         }
     }
