@@ -83,7 +83,7 @@ final class NewShard {
 
     /** A plain state keeps everything but its feed in the head. */
     private boolean isInTable(byte[] key) {
-        return application.hasEntities() || FeedTable.isLocal(key);
+        return application.hasEntities() || FeedTable.owns(key);
     }
 
     void add(byte[] key, byte[] value) {

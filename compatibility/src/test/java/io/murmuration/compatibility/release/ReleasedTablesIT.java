@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
+import static org.assertj.core.api.Assertions.linesOf;
 import static org.awaitility.Awaitility.await;
 
 import io.murmuration.Feed;
@@ -95,10 +96,17 @@ final class ReleasedTablesIT {
             murmuration("export", backups.resolve(name), "--out=" + export, definition);
 
             assertThat(export).usingCharset(UTF_8).hasSameTextualContentAs(released, UTF_8);
-            assertThat(TablesWriter.importAndExport(name, released, directory))
-                    .usingCharset(UTF_8)
-                    .hasSameTextualContentAs(backups.resolve(name + TablesWriter.SECOND_EXPORT), UTF_8);
+            Path again = TablesWriter.importAndExport(name, released, directory);
+            assertThat(lines(again, false)).isEqualTo(lines(backups.resolve(name + TablesWriter.SECOND_EXPORT), false));
+            // The import of 0.4.0 lost the records of projections.
+            assertThat(lines(again, true)).isEqualTo(lines(released, true));
         });
+    }
+
+    private static List<String> lines(Path export, boolean ofProjections) {
+        return linesOf(export, UTF_8).stream()
+                .filter(line -> line.startsWith("{\"record\":\"projection\"") == ofProjections)
+                .toList();
     }
 
     @ParameterizedTest(name = "imported: {0}")

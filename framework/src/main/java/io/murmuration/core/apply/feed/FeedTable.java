@@ -25,6 +25,11 @@ public final class FeedTable {
         this.store = store;
     }
 
+    /** Whether a row belongs to the feed, or to one of its projections. */
+    public static boolean owns(byte[] key) {
+        return Arrays.compareUnsigned(key, PROJECTIONS) >= 0;
+    }
+
     /** Whether replicas may differ in this row, and in all later ones, because each drops events on its own. */
     public static boolean isLocal(byte[] key) {
         return Arrays.compareUnsigned(key, HEAD) >= 0;
