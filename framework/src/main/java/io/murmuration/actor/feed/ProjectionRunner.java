@@ -37,6 +37,9 @@ public final class ProjectionRunner<E> {
      */
     private static final int IDLE_POLL_TICKS = 10;
 
+    /** How often a node with a replica does so, in case that replica no longer receives entries. */
+    private static final int STALE_REPLICA_TICKS = 600;
+
     /** A worker that hangs this long no longer keeps others from taking over. */
     private static final int HUNG_TICKS = 60;
 
@@ -88,7 +91,7 @@ public final class ProjectionRunner<E> {
             worker.stalledTicks++;
         }
         access.later(spec.tickNanos(), this::tick);
-        if (idle == null || unchangedTicks % IDLE_TAKEOVER_TICKS == 0 || needsPoll(idle)) {
+        if (idle == null || needsPoll(idle)) {
             poll();
         } else {
             watch(idle);
@@ -96,7 +99,12 @@ public final class ProjectionRunner<E> {
     }
 
     private boolean needsPoll(ProjectionRecord known) {
-        return worker != null && (worker.paused || !worker.report(known).equals(known));
+        if (unchangedTicks % STALE_REPLICA_TICKS == 0) {
+            return true;
+        }
+        return worker == null
+                ? unchangedTicks % IDLE_TAKEOVER_TICKS == 0 && access.leads(shard)
+                : worker.paused || !worker.report(known).equals(known);
     }
 
     /** Looks for work without a linearizable read, so that the shard can become quiescent. */

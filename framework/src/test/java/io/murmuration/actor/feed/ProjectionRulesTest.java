@@ -692,8 +692,8 @@ final class ProjectionRulesTest {
         shard.start("n2", START, true, target);
         shard.run(TICKS);
         shard.linearizableReads = 0;
-        shard.run(60);
-        assertThat(shard.linearizableReads).isEqualTo(4);
+        shard.run(600);
+        assertThat(shard.linearizableReads).isEqualTo(2);
 
         shard.publish("b");
         shard.run(TICKS);
