@@ -3,6 +3,7 @@ package io.murmuration.compatibility.samples;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +24,8 @@ final class HostileValues {
             List.of(1, 3),
             long.class,
             List.of(1L, 30L),
+            BigDecimal.class,
+            List.of(new BigDecimal("9.50")),
             Duration.class,
             List.of(Duration.ofSeconds(1)),
             Instant.class,
@@ -41,6 +44,9 @@ final class HostileValues {
             List.of(0, -1, -1_000, Integer.MIN_VALUE, Integer.MAX_VALUE),
             long.class,
             List.of(0L, -1L, -1_000L, Long.MIN_VALUE, Long.MAX_VALUE, Long.MAX_VALUE / 19 + 1),
+            BigDecimal.class,
+            Arrays.asList(
+                    null, BigDecimal.ZERO, new BigDecimal(-1), new BigDecimal("1e9999"), new BigDecimal("1e-9999")),
             Duration.class,
             Arrays.asList(
                     null,

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 
 /**
  * Finds the state machines that users copy: those of the examples, and those of which a page shows a part. Each must be
@@ -32,6 +33,9 @@ final class SampleMachines {
 
     /** The testing guide links to it instead of showing it. */
     private static final String LINKED = "testkit/src/test/java/io/murmuration/testkit/Orders.java";
+
+    /** A project outside the build, so no module has its classes. */
+    private static final String SPRING_SHOP = "compatibility/src/test/spring-shop/";
 
     private static final Pattern SAMPLE = Pattern.compile("(?s)<!-- sample: (\\S+\\.java)#\\S+ -->\\s*```(.*?)```");
     private static final Pattern PART = Pattern.compile("startingFrom\\(|Applied[<.]|implements .*(Command|Query)<");
@@ -113,19 +117,33 @@ final class SampleMachines {
 
     /** Every module has the same build directory as this one. */
     private static Class<?> load(String file) throws Exception {
-        Matcher source = SOURCE.matcher(file);
-        assertThat(source.matches()).as(file + " is a module's source").isTrue();
         Path own = Path.of(SampleMachines.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
+        if (file.startsWith(SPRING_SHOP)) {
+            return compile(CHECKOUT.resolve(file), Files.createDirectories(own.resolveSibling("sample-classes")));
+        }
+        Matcher source = SOURCE.matcher(file);
+        assertThat(source.matches()).as(file + " is a module's source").isTrue();
         Path classes = CHECKOUT.resolve(source.group(1))
                 .resolve(CHECKOUT.resolve("compatibility").relativize(own))
                 .resolveSibling(source.group(2).equals("main") ? "classes" : "test-classes");
         URL[] path = {classes.toUri().toURL()};
         return new URLClassLoader(path, SampleMachines.class.getClassLoader())
                 .loadClass(source.group(3).replace('/', '.'));
+    }
+
+    private static Class<?> compile(Path source, Path classes) throws Exception {
+        String[] arguments = {
+            "-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString(), source.toString()
+        };
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
+                .isZero();
+        URL[] path = {classes.toUri().toURL()};
+        return new URLClassLoader(path, SampleMachines.class.getClassLoader())
+                .loadClass("com.example." + source.getFileName().toString().replace(".java", ""));
     }
 
     private static Map<String, StateMachine<?>> machinesOf(Class<?> type) throws ReflectiveOperationException {
