@@ -1,5 +1,7 @@
 package io.murmuration.core.apply;
 
+import io.murmuration.core.apply.result.ResultReader;
+import io.murmuration.core.apply.tables.IdempotencyKeys;
 import io.murmuration.core.apply.tables.Timers;
 import io.murmuration.core.model.ClientRpc;
 import io.murmuration.core.model.ClientRpc.Reply;
@@ -52,7 +54,7 @@ public record PreparedEntry(
             Encoded asked = SourcedCommand.unwrap(proposed.command());
             ClientRpc.Outcome answered = state.sessions().answered(proposed);
             KeyedCommand keyed = answered == null ? KeyedCommand.of(asked) : null;
-            ManagedState.Key used = keyed == null ? null : managed.keys.firstOf(keyed.spellings());
+            ManagedState.Key used = keyed == null ? null : latestUse(keyed, entry, managed.keys);
             boolean folds = admitted && answered == null && used == null && SystemCommand.of(asked) == null;
             Encoded command = keyed == null ? asked : keyed.command();
             return new PreparedEntry(entry, now, payload, folds ? command : null, answered, keyed, used, null, null);
@@ -66,6 +68,15 @@ public record PreparedEntry(
         ManagedState.Timer timer = timerOf(payload, now, managed.timers);
         Encoded command = admitted && timer != null ? timer.command() : null;
         return new PreparedEntry(entry, now, payload, command, null, null, null, timer, null);
+    }
+
+    /** All members have the same rows of keys before an entry, so the lookup of its leader holds for them too. */
+    private static ManagedState.@Nullable Key latestUse(KeyedCommand keyed, Entry entry, IdempotencyKeys keys) {
+        if (entry.payload() instanceof Payload.Evaluated logged && ResultReader.hasNewKey(logged.result())) {
+            keys.assumeAbsent(keyed.spellings());
+            return null;
+        }
+        return keys.firstOf(keyed.spellings());
     }
 
     private static ManagedState.@Nullable Timer timerOf(Payload payload, LogTime now, Timers timers) {

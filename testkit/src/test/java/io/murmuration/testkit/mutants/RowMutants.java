@@ -6,6 +6,8 @@ import java.util.List;
 final class RowMutants {
     private static final String SOURCE = "entities";
     private static final String ON_DISK = "io.murmuration.testkit.sim.node.PendingRowsTest#";
+    private static final String KEYS = "core/apply/rows/RowKeys.java";
+    private static final String KEY_READS = "io.murmuration.testkit.sim.node.KeyReadsTest#";
 
     private RowMutants() {}
 
@@ -19,12 +21,12 @@ final class RowMutants {
                         .withEntities("LOSS")
                         .caughtBy("TIMER_ONCE", "TABLE_INTACT"),
                 Mutant.of("key rows restart at position 0", SOURCE, "a restart overwrites keys")
-                        .patch("core/apply/rows/RowKeys.java", "end = counters.end();", "")
+                        .patch(KEYS, "end = counters.end();", "")
                         .withEntities("CRASH")
                         .caughtBy("MANAGED_STATE", "TABLE_INTACT", "KEY_ONCE", "SAME_STATE", "LOGGED_RESULT")
                         .from(3),
                 Mutant.of("expired key row still counts", SOURCE, "a new command is taken for a retry")
-                        .patch("core/apply/rows/RowKeys.java", " && key.elapsedMillis() >= retainedSinceMillis", "")
+                        .patch(KEYS, " && key.elapsedMillis() >= retainedSinceMillis", "")
                         .withEntities("LOSS")
                         .caughtBy("MANAGED_STATE"),
                 Mutant.of("key rows dropped despite refusal", SOURCE, "a retry is applied twice")
@@ -39,6 +41,12 @@ final class RowMutants {
 
     static List<Mutant> leading() {
         return List.of(
+                Mutant.of("expired key row logged as absent", SOURCE, "its deletion takes the key's next use along")
+                        .patch(KEYS, "return absent.equals(spellings);", "return true;")
+                        .caughtByUnitTest(KEY_READS + "aKeyThatIsUsedAgainBeforeItsRowsAreDeletedOutlivesThem"),
+                Mutant.of("key row expired by a postponed entry", SOURCE, "a retry is applied twice")
+                        .patch("core/apply/leader/DryRuns.java", "postponedMillis = entry.timeMillis();", "")
+                        .caughtByUnitTest(KEY_READS + "aPostponedCommandExpiresNoKeyForOneWithAnEarlierTimestamp"),
                 Mutant.of("key rows raised for a silent member", SOURCE, "a member in the heap runs out of it")
                         .patch(
                                 "core/apply/leader/KeyRetention.java",

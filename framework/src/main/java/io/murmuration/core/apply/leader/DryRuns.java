@@ -49,6 +49,9 @@ final class DryRuns {
     private @Nullable SpeculativeState copy;
     private boolean copying;
 
+    /** The timestamp of the last entry that the copy has looked up and left in the queue, or null. */
+    private @Nullable Long postponedMillis;
+
     /** Whether the last attempt to copy the state has failed, so that entries are logged unchecked. */
     private boolean uncopyable;
 
@@ -92,6 +95,7 @@ final class DryRuns {
     /** The log may depart from the dry runs, so entries that are not applied yet are read or folded again. */
     private void dropCopy() {
         copy = null;
+        postponedMillis = null;
         uncopyable = false;
         committed.kept().clear();
     }
@@ -183,6 +187,10 @@ final class DryRuns {
         if (copy != null && copy.needsFreshCopy()) {
             dropCopy();
         }
+        if (postponedMillis != null && next.entries().get(0).timeMillis() < postponedMillis) {
+            // The copy has expired keys and sessions that the replicas still have at this entry.
+            dropCopy();
+        }
         followDisk(next);
         if (copy != null || uncopyable) {
             if (!hasRoom()) {
@@ -269,6 +277,7 @@ final class DryRuns {
                 }
                 decision = speculative.advance(entry, keyBytesMax, releases);
             } catch (ReleaseGuard.Postponed postponed) {
+                postponedMillis = entry.timeMillis();
                 dropIfModified(speculative);
                 return count == 1 ? postponed.result : next.result(count - 1, replaced);
             }

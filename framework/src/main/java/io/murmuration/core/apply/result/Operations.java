@@ -48,5 +48,11 @@ final class Operations {
     /** The change of a {@link LoggedWrapper}. */
     static final int WRAPPER_CHANGE = 12;
 
+    /**
+     * No spelling of the entry's idempotency key has a row, not even an expired one. This alone precedes the reply,
+     * whose codes are lower, because a replica needs it before it looks the entry up.
+     */
+    static final int NEW_KEY = 13;
+
     private Operations() {}
 }

@@ -53,6 +53,9 @@ public final class ResultReader {
 
     ResultReader(byte[] result, PreparedEntry next, AppliedState<?> state, @Nullable List<RowTable.Edit> evaluated) {
         this.in = new RowInput(result);
+        if (hasNewKey(result)) {
+            var unused = in.number();
+        }
         this.next = next;
         this.state = state;
         this.table = Objects.requireNonNull(state.table());
@@ -69,6 +72,11 @@ public final class ResultReader {
      */
     public static Change read(byte[] result, PreparedEntry next, AppliedState<?> state) {
         return new ResultReader(result, next, state, null).read();
+    }
+
+    /** Whether the leader has found no row for the entry's idempotency key. */
+    public static boolean hasNewKey(byte[] result) {
+        return result.length > 0 && result[0] == Operations.NEW_KEY;
     }
 
     Change read() {

@@ -70,7 +70,12 @@ public final class ResultWriter {
         if (actionBytes >= Payload.Evaluated.RESULT_BYTES_MAX) {
             throw tooLarge(next, change);
         }
-        RowOutput out = RowFormat.write(new RowOutput(), change.reply());
+        RowOutput out = new RowOutput();
+        if (next.keyed() != null
+                && state.managed().keys.areKnownAbsent(next.keyed().spellings())) {
+            out.number(Operations.NEW_KEY);
+        }
+        RowFormat.write(out, change.reply());
         try {
             writeWrappers(out, change);
         } catch (Codec.CodecException refused) {

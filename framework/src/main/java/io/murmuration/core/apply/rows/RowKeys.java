@@ -39,8 +39,8 @@ public final class RowKeys implements IdempotencyKeys {
     /** No key was used before this time. It saves a read at most entries. */
     private long oldestMillis;
 
-    /** A key that has no row. It saves a second read when that key is added. */
-    private @Nullable String absent;
+    /** The spellings of the latest command's key that have no row. It saves a second read when they are added. */
+    private final List<String> absent = new ArrayList<>();
 
     public RowKeys(ManagedRows rows, Retention retention, RowCounters.OfKeys counters) {
         this.rows = rows;
@@ -81,9 +81,38 @@ public final class RowKeys implements IdempotencyKeys {
 
     @Override
     public ManagedState.@Nullable Key get(String name) {
-        Row named = rows.get(nameOf(name));
+        return retainedUnder(rows.get(nameOf(name)));
+    }
+
+    @Override
+    public ManagedState.@Nullable Key firstOf(List<String> spellings) {
+        absent.clear();
+        for (String spelling : spellings) {
+            Row named = rows.get(nameOf(spelling));
+            ManagedState.Key used = retainedUnder(named);
+            if (used != null) {
+                return used;
+            }
+            if (named.isDeleted()) {
+                absent.add(spelling);
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public boolean areKnownAbsent(List<String> spellings) {
+        return absent.equals(spellings);
+    }
+
+    @Override
+    public void assumeAbsent(List<String> spellings) {
+        absent.clear();
+        absent.addAll(spellings);
+    }
+
+    private ManagedState.@Nullable Key retainedUnder(Row named) {
         if (named.isDeleted()) {
-            absent = name;
             return null;
         }
         long position = new RowInput(named.value()).number();
@@ -93,7 +122,7 @@ public final class RowKeys implements IdempotencyKeys {
 
     /** Takes over a key from the heap. They must come oldest first. */
     public void adopt(ManagedState.Key key) {
-        absent = key.key();
+        assumeAbsent(List.of(key.key()));
         add(key);
         repliesFrom = replyBytes == 0 ? end : repliesFrom;
     }
@@ -101,8 +130,7 @@ public final class RowKeys implements IdempotencyKeys {
     @Override
     public void add(ManagedState.Key key) {
         byte[] name = nameOf(key.key());
-        Row named = key.key().equals(absent) ? new Row(name, Row.DELETED) : rows.get(name);
-        absent = null;
+        Row named = absent.removeIf(key.key()::equals) ? new Row(name, Row.DELETED) : rows.get(name);
         if (!named.isDeleted()) {
             rewriteWithoutReply(rowAt(new RowInput(named.value()).number()), true);
         }

@@ -63,6 +63,14 @@ public interface IdempotencyKeys {
         return null;
     }
 
+    /** Whether the last {@link #firstOf} has found no row for any of these, not even that of a dropped key. */
+    default boolean areKnownAbsent(List<String> spellings) {
+        return false;
+    }
+
+    /** Takes over that finding from an equal state, so that adding these keys next needs no read. */
+    default void assumeAbsent(List<String> spellings) {}
+
     /** Adds a key that is not retained. */
     void add(ManagedState.Key key);
 

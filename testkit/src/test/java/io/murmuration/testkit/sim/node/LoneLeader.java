@@ -3,6 +3,7 @@ package io.murmuration.testkit.sim.node;
 import io.murmuration.actor.format.SnapshotFormat;
 import io.murmuration.actor.memory.Heap;
 import io.murmuration.actor.table.ChangesBudget;
+import io.murmuration.actor.table.TableFiles;
 import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Effect;
@@ -78,6 +79,10 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
     }
 
     LoneLeader(StateMachine<?> folds, int featureLevel, boolean onDisk) {
+        this(folds, featureLevel, onDisk, new SimDisk().tables().open());
+    }
+
+    LoneLeader(StateMachine<?> folds, int featureLevel, boolean onDisk, TableFiles files) {
         snapshots = new TableSnapshots(
                 new TableSnapshots.Settings(
                         folds.initial(),
@@ -87,7 +92,7 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
                         KEY_BYTES,
                         rows -> {}),
                 this,
-                new SimDisk().tables().open(),
+                files,
                 Heap.UNLIMITED);
         Sessions.Table sessions =
                 new Sessions.Table(List.of(new Snapshot.Session(1, ID, "n1", 1, 0, List.of())), List.of());
@@ -152,17 +157,21 @@ final class LoneLeader implements LeaderPort, TableSnapshots.Heads {
             step();
         }
         Payload logged = result.replaced().getOrDefault(id.index(), payload);
-        for (Effect effect : machine.committed(List.of(new Entry(id, millis, logged)), true)) {
+        apply(new Entry(id, millis, logged));
+        return logged.unevaluated();
+    }
+
+    void apply(Entry entry) {
+        for (Effect effect : machine.committed(List.of(entry), true)) {
             if (effect instanceof Effect.Take take) {
                 snapshots.encode(take.image());
-                machine.snapshotEnded(id.index(), true);
+                machine.snapshotEnded(entry.index(), true);
             } else if (effect instanceof Effect.Stop) {
                 throw new AssertionError(effect);
             }
         }
         step();
-        log.add(new Entry(id, millis, logged));
-        return logged.unevaluated();
+        log.add(entry);
     }
 
     /** Steps only when the tasks have asked for it, or have got a message. */
