@@ -55,7 +55,7 @@ final class FeedMutants {
                         .patch("core/apply/AppliedState.java", "feed.restored();", "")
                         .withFaults(FEED + "CUT")
                         .caughtBy("NO_FALSE_ALARM", "EVENT_ONCE", "TABLE_INTACT")
-                        .from(7),
+                        .from(30),
                 Mutant.of("state is loaded without a reset", SOURCE, "a rebuilt projection counts twice")
                         .patch("actor/feed/ProjectionWorker.java", "boolean first = resets;", "boolean first = false;")
                         .withFaults(FEED + "LOSS")
