@@ -99,6 +99,7 @@ final class Calls {
         return version == null
                 ? next
                 : orElse(
+                        exchange,
                         next,
                         () -> CompletableFuture.completedFuture(new Answer(null, version, false)),
                         () -> changed(exchange, query, null));
@@ -108,20 +109,23 @@ final class Calls {
             Exchange exchange, Query<A> query, Predicate<? super A> condition) {
         Supplier<CompletionStage<Answer>> current = () -> exchange.query(query).thenApply(Answer::of);
         return exchange.waits()
-                ? orElse(exchange.await(query, condition).thenApply(Answer::of), current, current)
+                ? orElse(exchange, exchange.await(query, condition).thenApply(Answer::of), current, current)
                 : current.get();
     }
 
     private static CompletionStage<Answer> orElse(
+            Exchange exchange,
             CompletionStage<Answer> wait,
             Supplier<CompletionStage<Answer>> atTimeout,
-            Supplier<CompletionStage<Answer>> atClose) {
+            Supplier<CompletionStage<Answer>> current) {
         return wait.exceptionallyCompose(failure -> {
             Throwable cause = Failures.cause(failure);
             if (cause instanceof TimeoutException) {
                 return atTimeout.get();
             }
-            return cause instanceof Exchange.CallerClosed ? atClose.get() : CompletableFuture.failedFuture(failure);
+            return cause instanceof Exchange.CallerClosed || exchange.waitWasTooShort(cause)
+                    ? current.get()
+                    : CompletableFuture.failedFuture(failure);
         });
     }
 }

@@ -2,6 +2,7 @@ package io.murmuration.http;
 
 import io.micrometer.observation.Observation;
 import io.murmuration.GroupClient;
+import io.murmuration.NotAppliedException;
 import io.murmuration.Versioned;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
@@ -64,6 +65,15 @@ final class Exchange {
 
     boolean waits() {
         return !options.timeout().isZero();
+    }
+
+    /**
+     * Whether a wait has ended before its first answer, in less time than a call without a wait may take. The request
+     * then makes that call, so that a short wait does not fail in an election that other requests outlast.
+     */
+    boolean waitWasTooShort(Throwable cause) {
+        return cause instanceof NotAppliedException.NoLeader
+                && options.timeout().compareTo(readTimeout) < 0;
     }
 
     boolean wantsVersion() {

@@ -63,7 +63,8 @@ final class WorkerQueues {
                         failure -> {
                             exchange.interrupt();
                             turn.leave(false);
-                            return Failures.cause(failure) instanceof TimeoutException
+                            Throwable cause = Failures.cause(failure);
+                            return cause instanceof TimeoutException || exchange.waitWasTooShort(cause)
                                     ? CompletableFuture.completedFuture(null)
                                     : CompletableFuture.failedFuture(failure);
                         },

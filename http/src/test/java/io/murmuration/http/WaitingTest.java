@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.junit.jupiter.api.RepeatedTest;
@@ -144,6 +145,35 @@ final class WaitingTest {
             assertThat(post(server.port(), "/clear", "{\"name\":\"unheard\"}").summary())
                     .isEqualTo("503 unavailable not-applied");
             assertThat(TestNode.valueOf("unheard")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aShortWaitThatEndsBeforeItsFirstAnswerContinuesLikeNoWait() throws IOException {
+        AtomicBoolean electing = new AtomicBoolean();
+        Spy late = new Spy(
+                TestNode.COUNTERS,
+                (method, result) -> method.startsWith("await") && electing.getAndSet(false)
+                        ? CompletableFuture.failedFuture(new NotAppliedException.NoLeader(""))
+                        : result);
+        try (HttpServer server = blocking(late, "")) {
+            int port = server.port();
+            String known = "If-None-Match: "
+                    + get(port, "/value-of?name=short&wait=0").headers().get("ETag");
+
+            electing.set(true);
+            assertThat(post(port, "/add?wait=1", add("short", 2), "Idempotency-Key: short")
+                            .summary())
+                    .isEqualTo("200 \"2\"");
+            electing.set(true);
+            assertThat(get(port, "/reached?name=short&goal=3&wait=1").summary()).isEqualTo("200 null");
+            electing.set(true);
+            assertThat(get(port, "/value-of?name=short&wait=1", known).summary())
+                    .isEqualTo("200 \"2\"");
+            electing.set(true);
+            assertThat(post(port, "/clear?wait=1", "{\"name\":\"short\"}").summary())
+                    .isEqualTo("204");
+            assertThat(TestNode.valueOf("short")).isZero();
         }
     }
 
