@@ -152,7 +152,9 @@
     <nullaway.checks.17>-Xep:NullAway:${nullaway.severity} -XepOpt:NullAway:AnnotatedPackages=io.murmuration</nullaway.checks.17>
     <nullaway.checks>${nullaway.checks.17}</nullaway.checks>
     <!-- Small heaps and one collector thread: several JVMs share the machine in an *IT. -->
-    <test.jvm.args.17>-Xmx512m ${test.jvm.pages} -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djava.net.preferIPv4Stack=true</test.jvm.args.17>
+    <test.jvm.args.17>-Xmx512m ${test.jvm.pages} -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djava.net.preferIPv4Stack=true ${test.pekko.timeouts}</test.jvm.args.17>
+    <!-- A test that passes waits for none of these. As system properties, they also reach tests with their own Config. -->
+    <test.pekko.timeouts>-Dpekko.logger-startup-timeout=10m -Dpekko.test.single-expect-default=30s -Dpekko.actor.testkit.typed.single-expect-default=30s -Dpekko.actor.testkit.typed.filter-leeway=30s -Dpekko.actor.testkit.typed.default-timeout=30s -Dpekko.actor.testkit.typed.system-shutdown-default=30s</test.pekko.timeouts>
     <test.jvm.pages/>
     <test.jvm.args>${test.jvm.args.17}</test.jvm.args>
     <!-- C1 only: in a JVM that runs for a minute or two, C2 takes more processor time than it saves. -->

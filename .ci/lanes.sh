@@ -56,7 +56,7 @@ run_lanes() {
     files=$(cat)
     # These tests may get no processor for minutes, so only the timeout of their JVM applies.
     in_background 19 run_lane cpu 1 -Djunit.jupiter.execution.timeout.mode=disabled -Dtest.unit.seconds=4800 \
-        -Dpekko.logger-startup-timeout=10m "-Dtest.jit=\${test.jit.cpu}"
+        "-Dtest.jit=\${test.jit.cpu}"
     # Beside a test with many JVMs, these take up to three times as long.
     in_background 4 run_lane parallel 2 -Dtest.unit.timeout=3m
     run_lane serial 1 || status=1

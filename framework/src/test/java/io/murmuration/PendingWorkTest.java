@@ -232,9 +232,12 @@ class PendingWorkTest {
             List<String> keys = IntStream.range(from, from + 1_000)
                     .mapToObj(String::valueOf)
                     .toList();
-            result(replica.ask(new Remind(keys, Duration.ZERO)));
+            replica.ask(new Remind(keys, Duration.ZERO), Duration.ofMinutes(5))
+                    .toCompletableFuture()
+                    .join();
         }
-        await().atMost(TIMEOUT)
+        // Parking takes a log entry for each timer.
+        await().atMost(Duration.ofMinutes(5))
                 .until(() ->
                         findings(replica, Finding.Kind.BACKLOG_FULL).toString().contains("100,000 parked"));
         long began = System.nanoTime();

@@ -91,6 +91,6 @@ final class ReadyCheckTest {
         return new ReadyCheck(node.system().classicSystem())
                 .get()
                 .toCompletableFuture()
-                .get(10, TimeUnit.SECONDS);
+                .get(30, TimeUnit.SECONDS);
     }
 }

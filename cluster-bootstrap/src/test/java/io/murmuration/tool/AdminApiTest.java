@@ -255,12 +255,14 @@ final class AdminApiTest {
 
         String hourAgo = "{\"taken\":\"" + Instant.now().minusSeconds(3600) + "\"}";
         json("POST", "groups/other/backup/stored", hourAgo, 200);
-        await().untilAsserted(
+        await().atMost(AdminNodes.LONG)
+                .untilAsserted(
                         () -> assertThat(backupAges("other")).singleElement().matches(age -> age >= 3600));
 
         nodes.run("n1", "backup --group other --out", directory.resolve("b")).exits(0);
         json("POST", "groups/other/backup/stored", hourAgo, 200);
-        await().untilAsserted(
+        await().atMost(AdminNodes.LONG)
+                .untilAsserted(
                         () -> assertThat(backupAges("other")).singleElement().matches(age -> age < 60));
     }
 
@@ -282,7 +284,8 @@ final class AdminApiTest {
         nodes.run("n1", "delete-group --group doomed --confirm sums").exits(2);
         nodes.run("n1", "delete-group --group doomed --confirm doomed").exits(0);
 
-        await().until(() -> nodes.run("n1", "status --group doomed").code() == 2);
+        await().atMost(AdminNodes.LONG)
+                .until(() -> nodes.run("n1", "status --group doomed").code() == 2);
     }
 
     @Test

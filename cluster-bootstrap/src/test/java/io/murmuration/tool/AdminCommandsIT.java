@@ -55,7 +55,9 @@ final class AdminCommandsIT {
 
         assertThat(drained.path("moved").findValuesAsText("group")).isEqualTo(GROUPS);
         // Longer than the 2 T after which the priority would apply, and the 10 T between automatic transfers.
-        await().during(Duration.ofSeconds(4)).until(() -> !leaders().contains("n1"));
+        await().atMost(AdminNodes.LONG)
+                .during(Duration.ofSeconds(4))
+                .until(() -> !leaders().contains("n1"));
         nodes.run("n1", "drain --cancel").exits(0);
         await().atMost(AdminNodes.LONG).until(() -> leaders().stream().allMatch("n1"::equals));
     }

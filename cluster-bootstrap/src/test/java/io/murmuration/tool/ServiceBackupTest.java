@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +126,9 @@ final class ServiceBackupTest {
     @Test
     void renewsTheLeaseWhileOneDownloadTakesLong() {
         routes.put("n2/backups/1", () -> {
-            Awaitility.await().until(() -> Collections.frequency(requests, "n1/services/s/pause") >= 3);
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> Collections.frequency(requests, "n1/services/s/pause") >= 3);
             return file("s-1-of-2");
         });
         backUp("--lease", "1s").exits(0);

@@ -12,6 +12,7 @@ import io.murmuration.machine.internal.CombinedKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.server.Directives;
@@ -244,14 +245,16 @@ final class AccessTest {
             assertThat(stream.event()).contains("data: \"0\"");
 
             Files.writeString(file, "alice fedcba9876543210");
-            await().until(() -> get(server.port(), "/value-of?name=a", next).status() == 200);
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> get(server.port(), "/value-of?name=a", next).status() == 200);
             assertThat(get(server.port(), "/value-of?name=a", old).status()).isEqualTo(401);
             TestNode.add("revoked", 1);
             assertThat(stream.event()).startsWith("event: problem").contains("unauthenticated");
             assertThat(stream.event()).isEmpty();
 
             Files.writeString(file, "alice fedcba9876543210\nbob short");
-            await().until(() -> get(server.port(), "/value-of?name=a", next).status() == 401);
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> get(server.port(), "/value-of?name=a", next).status() == 401);
         }
         assertThatIllegalArgumentException()
                 .isThrownBy(TestNode.api("tokens-file = \"" + file + "\"")::bind)

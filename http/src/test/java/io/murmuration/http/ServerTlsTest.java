@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
@@ -53,7 +54,7 @@ final class ServerTlsTest {
 
             for (String[] kind : new String[][] {{"RSA", "SHA256withRSA"}, {"Ed25519", "Ed25519"}}) {
                 issue(kind[0], kind[1]);
-                await().ignoreExceptions().until(() -> {
+                await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> {
                     try (Wire wire = connect(server)) {
                         return wire.send("GET", "/reached?name=tls&goal=0", "")
                                         .receive()

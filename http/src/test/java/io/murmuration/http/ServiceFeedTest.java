@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.murmuration.FeedException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -142,7 +143,7 @@ final class ServiceFeedTest {
     @Test
     void aFullBudgetDelaysOnlyLargeEvents() throws IOException {
         BodyBudget budget = BodyBudget.of(TestNode.NODE.system().classicSystem());
-        await().until(() -> budget.held() == 0);
+        await().atMost(Duration.ofSeconds(30)).until(() -> budget.held() == 0);
         long everything = 4 * budget.bytesMax();
         try (Wire stream = new Wire(server.port())) {
             stream.send("GET", NEWEST, "").receive();
@@ -150,12 +151,16 @@ final class ServiceFeedTest {
             try {
                 DIARIES.write(0, 1, 5_000);
                 DIARIES.write(0, 1, 20_000);
-                await().pollInSameThread().until(() -> stream.event().contains("xxx"));
+                await().atMost(Duration.ofSeconds(30))
+                        .pollInSameThread()
+                        .until(() -> stream.event().contains("xxx"));
                 assertThat(stream.event()).isEqualTo(":\n\n");
             } finally {
                 budget.release(everything);
             }
-            await().pollInSameThread().until(() -> stream.event().contains("xxx"));
+            await().atMost(Duration.ofSeconds(30))
+                    .pollInSameThread()
+                    .until(() -> stream.event().contains("xxx"));
         }
     }
 

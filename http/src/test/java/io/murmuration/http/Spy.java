@@ -36,7 +36,8 @@ final class Spy {
     }
 
     void awaitWaiters(int count) {
-        await().pollInterval(Duration.ofMillis(5))
+        await().atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofMillis(5))
                 .until(() -> waits.stream().filter(wait -> !wait.isDone()).count() == count);
     }
 }

@@ -296,7 +296,8 @@ final class WaitingTest {
             }
 
             spy.awaitWaiters(0);
-            await().until(() -> get(server.port(), another).status() == 200);
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> get(server.port(), another).status() == 200);
         }
     }
 

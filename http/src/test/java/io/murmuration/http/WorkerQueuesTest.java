@@ -68,7 +68,10 @@ final class WorkerQueuesTest {
         for (int job = 1; job <= 10; job++) {
             submit();
             int awaited = inABurst && job < 10 ? 0 : job;
-            await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).until(() -> taken.size() >= awaited);
+            await().atMost(LONG)
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(() -> taken.size() >= awaited);
         }
         spy.awaitWaiters(1);
 
@@ -81,7 +84,7 @@ final class WorkerQueuesTest {
         IntStream.range(0, 100).forEach(job -> submit());
         IntStream.range(0, 100).forEach(worker -> work());
 
-        await().until(() -> taken.size() == 100);
+        await().atMost(LONG).until(() -> taken.size() == 100);
         assertThat(reads).hasValueLessThan(50);
     }
 

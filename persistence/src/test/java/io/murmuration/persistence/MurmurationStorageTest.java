@@ -63,7 +63,7 @@ final class MurmurationStorageTest {
                 account.tell(org.apache.pekko.actor.PoisonPill.getInstance(), ActorRef.noSender());
                 probe.watch(account);
                 probe.fishForMessage(
-                        Duration.ofSeconds(10),
+                        Duration.ofSeconds(30),
                         "terminated",
                         message -> message instanceof org.apache.pekko.actor.Terminated);
             }
@@ -132,7 +132,7 @@ final class MurmurationStorageTest {
             assertThat(storage.failed().toCompletableFuture()).succeedsWithin(Duration.ofSeconds(10));
             assertThat(storage.isFailed()).isTrue();
             probe.fishForMessage(
-                    Duration.ofSeconds(10),
+                    Duration.ofSeconds(30),
                     "the failure",
                     message -> String.valueOf(message).startsWith("failed"));
         });

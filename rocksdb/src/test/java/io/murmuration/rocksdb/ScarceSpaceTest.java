@@ -13,6 +13,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
@@ -94,7 +95,7 @@ final class ScarceSpaceTest {
 
             table.reclaim(DiskLevel.FULL, () -> false, size -> {});
 
-            await().until(() -> bytesOf(checkpoint) < LIVE + LENGTH);
+            await().atMost(Duration.ofSeconds(30)).until(() -> bytesOf(checkpoint) < LIVE + LENGTH);
         }
     }
 
@@ -151,7 +152,7 @@ final class ScarceSpaceTest {
 
             assertThat(table.makeRoom(() -> false)).isTrue();
             table.reclaim(DiskLevel.EXHAUSTED, () -> false, size -> {});
-            await().until(() -> bytesOf(checkpoint) < LIVE + LENGTH);
+            await().atMost(Duration.ofSeconds(30)).until(() -> bytesOf(checkpoint) < LIVE + LENGTH);
 
             // Each row fills a write buffer, so that writes must wait for flushes.
             byte[] large = new byte[9 << 20];
@@ -175,12 +176,14 @@ final class ScarceSpaceTest {
                 Options options = new Options().setTargetFileSizeBase(LENGTH).setRateLimiter(speed);
                 RocksDB db = RocksDB.open(options, slow.toString())) {
             var compaction = CompletableFuture.runAsync(new ManualCompaction(db, new TableVolume(volume))::run);
-            await().until(() -> LocalCluster.entries(slow, ".sst").size() > before.size());
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> LocalCluster.entries(slow, ".sst").size() > before.size());
 
             freeBytes = 1 << 20;
 
             assertThatThrownBy(compaction::join).hasMessageContaining("the rest of a compaction");
-            await().untilAsserted(
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(
                             () -> assertThat(LocalCluster.entries(slow, ".sst")).hasSameElementsAs(before));
         }
     }
@@ -202,7 +205,7 @@ final class ScarceSpaceTest {
             freeBytes = 100 << 20;
             assertThat(table.conserveSpace(true)).isTrue();
             assertThat(table.conserveSpace(false)).isFalse();
-            await().until(() -> table.diskBytes() < 2 * LIVE);
+            await().atMost(Duration.ofSeconds(30)).until(() -> table.diskBytes() < 2 * LIVE);
         }
     }
 }

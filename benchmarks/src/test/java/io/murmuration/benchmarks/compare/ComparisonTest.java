@@ -172,7 +172,8 @@ final class ComparisonTest {
             Path status = Path.of("/proc", polling.settings(), "status");
 
             Window window = Driver.pauseDuring(List.of(polling), () -> {
-                await().until(() -> Files.readString(status).contains("(stopped)"));
+                await().atMost(Duration.ofSeconds(30))
+                        .until(() -> Files.readString(status).contains("(stopped)"));
                 return ours.measure(new Driver.Load("add", 1, 64), 1, 10);
             });
 

@@ -120,7 +120,7 @@ final class SoakVerdictTest {
     void aRefusedRetryLeavesTheOutcomeUnknown() {
         faults.addAll(List.of(Fault.UNKNOWN_AND_APPLIED, Fault.REFUSE));
         offer(1);
-        await().until(client::isSettled);
+        await().atMost(Duration.ofSeconds(30)).until(client::isSettled);
 
         assertThat(problems()).isEmpty();
     }

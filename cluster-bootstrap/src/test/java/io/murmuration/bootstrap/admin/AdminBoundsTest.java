@@ -54,7 +54,9 @@ final class AdminBoundsTest {
         assertThatThrownBy(() -> take(backups)).hasMessageContaining("2 backups are in progress");
 
         backups.download(first).entity().getDataBytes().runWith(Sink.head(), SYSTEM);
-        await().ignoreExceptions().until(() -> !take(backups).isEmpty());
+        await().atMost(Duration.ofSeconds(30))
+                .ignoreExceptions()
+                .until(() -> !take(backups).isEmpty());
         assertThatThrownBy(() -> backups.download(first)).hasMessageContaining("can be downloaded once");
     }
 
@@ -66,7 +68,8 @@ final class AdminBoundsTest {
 
         // These two keep their slots, so each needs one of the two above.
         for (int i = 0; i < Backups.HELD_MAX; i++) {
-            String id = await().ignoreExceptions().until(() -> take(backups), taken -> true);
+            String id =
+                    await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> take(backups), taken -> true);
             backups.download(id)
                     .entity()
                     .getDataBytes()

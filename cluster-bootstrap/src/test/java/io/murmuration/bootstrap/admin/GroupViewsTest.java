@@ -78,7 +78,7 @@ final class GroupViewsTest {
             return asked.size() == 1 ? CompletableFuture.failedStage(new TimeoutException()) : answer("n2");
         });
 
-        await().pollInterval(Duration.ofMillis(10)).until(() -> {
+        await().atMost(LONG).pollInterval(Duration.ofMillis(10)).until(() -> {
             assertThat(node.refresh()).isDone();
             return asked.size() == 2;
         });

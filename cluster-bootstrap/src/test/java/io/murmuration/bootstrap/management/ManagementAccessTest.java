@@ -121,7 +121,8 @@ public final class ManagementAccessTest {
             // Pekko logs asynchronously but in order, so wait for a later malformed header.
             plain.send(request("/alive").header("Accept", "marker").build(), HttpResponse.BodyHandlers.discarding());
 
-            await().until(() -> log.list.toString().contains("marker"));
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> log.list.toString().contains("marker"));
             assertThat(log.list.toString()).doesNotContain(TOKEN, basic(TOKEN));
         } finally {
             root.detachAppender(log);

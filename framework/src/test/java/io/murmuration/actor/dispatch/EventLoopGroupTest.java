@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
 import java.nio.channels.SelectionKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -69,7 +70,7 @@ class EventLoopGroupTest {
         assertThat(ran).hasValue(40_000);
         others.shutdown();
         loops.shutdown();
-        assertThat(loops.awaitTermination(10, SECONDS)).isTrue();
+        assertThat(loops.awaitTermination(30, SECONDS)).isTrue();
     }
 
     @Test
@@ -138,7 +139,7 @@ class EventLoopGroupTest {
             throw new IllegalStateException("of the first task");
         });
         loops.execute(() -> next.complete(Thread.currentThread()));
-        next.get(10, SECONDS);
+        next.get(30, SECONDS);
         assertThat(uncaught).singleElement().satisfies(e -> assertThat(e).hasMessage("of the first task"));
         loops.shutdown();
     }
@@ -148,10 +149,10 @@ class EventLoopGroupTest {
         EventLoopGroup loops = new EventLoopGroup(1, daemons);
         loops.execute(() -> Thread.currentThread().interrupt());
 
-        Awaitility.await().until(() -> {
+        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> {
             CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
             loops.execute(() -> interrupted.complete(Thread.currentThread().isInterrupted()));
-            return !interrupted.get(10, SECONDS);
+            return !interrupted.get(30, SECONDS);
         });
         loops.shutdown();
     }
@@ -166,7 +167,7 @@ class EventLoopGroupTest {
             Thread.currentThread().interrupt();
         });
 
-        assertThat(interrupted.get(10, SECONDS)).isFalse();
+        assertThat(interrupted.get(30, SECONDS)).isFalse();
         loops.shutdown();
     }
 
@@ -189,7 +190,7 @@ class EventLoopGroupTest {
         assertThat(loops.isShutdown()).isTrue();
         assertThatThrownBy(() -> loops.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
         go.countDown();
-        assertThat(loops.awaitTermination(10, SECONDS)).isTrue();
+        assertThat(loops.awaitTermination(30, SECONDS)).isTrue();
         assertThat(loops.isTerminated()).isTrue();
         assertThat(ran).hasValue(1_000);
     }
@@ -205,7 +206,7 @@ class EventLoopGroupTest {
             next.join();
         });
 
-        assertThat(loops.awaitTermination(10, SECONDS)).isTrue();
+        assertThat(loops.awaitTermination(30, SECONDS)).isTrue();
         assertThat(next).isDone();
     }
 
@@ -224,9 +225,9 @@ class EventLoopGroupTest {
         });
         CompletableFuture<EventLoop> next = new CompletableFuture<>();
         loops.execute(() -> next.complete(EventLoop.current()));
-        EventLoop loop = before.get(10, SECONDS);
+        EventLoop loop = before.get(30, SECONDS);
         Thread waiting = thread.get();
-        Awaitility.await().until(() -> waiting.getState() == Thread.State.WAITING);
+        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> waiting.getState() == Thread.State.WAITING);
         loops.checkForStall();
         loops.checkForStall();
         loops.checkForStall();
@@ -234,11 +235,11 @@ class EventLoopGroupTest {
 
         loops.checkForStall();
 
-        assertThat(next.get(10, SECONDS)).isSameAs(loop);
+        assertThat(next.get(30, SECONDS)).isSameAs(loop);
         end.complete(null);
-        assertThat(after.get(10, SECONDS)).isNull();
+        assertThat(after.get(30, SECONDS)).isNull();
         loops.shutdown();
-        assertThat(loops.awaitTermination(10, SECONDS)).isTrue();
+        assertThat(loops.awaitTermination(30, SECONDS)).isTrue();
     }
 
     @Test
@@ -254,7 +255,7 @@ class EventLoopGroupTest {
             }
         });
         loops.execute(() -> next.complete(null));
-        began.get(10, SECONDS);
+        began.get(30, SECONDS);
         for (int i = 0; i < 10; i++) {
             loops.checkForStall();
         }
@@ -262,10 +263,10 @@ class EventLoopGroupTest {
 
         loops.checkForStall();
 
-        next.get(10, SECONDS);
+        next.get(30, SECONDS);
         end.complete(null);
         loops.shutdown();
-        assertThat(loops.awaitTermination(10, SECONDS)).isTrue();
+        assertThat(loops.awaitTermination(30, SECONDS)).isTrue();
     }
 
     @Test
@@ -289,7 +290,7 @@ class EventLoopGroupTest {
             loops.checkForStall();
         }
         loops.shutdown();
-        assertThat(loops.awaitTermination(10, SECONDS)).isTrue();
+        assertThat(loops.awaitTermination(30, SECONDS)).isTrue();
         assertThat(ran).hasValue(tasks);
         assertThat(threads).hasSizeGreaterThan(tasks / 100);
     }
@@ -307,7 +308,7 @@ class EventLoopGroupTest {
             }));
         });
 
-        assertThat(done.get(10, SECONDS)).isNull();
+        assertThat(done.get(30, SECONDS)).isNull();
     }
 
     @Test
@@ -324,7 +325,7 @@ class EventLoopGroupTest {
             loop.execute(() -> loop.soon(() -> order.add("soon")));
             loop.execute(() -> order.add("next"));
         });
-        done.get(10, SECONDS);
+        done.get(30, SECONDS);
         assertThat(order).containsExactly("next", "soon", "guest");
         loops.shutdown();
     }
@@ -344,9 +345,9 @@ class EventLoopGroupTest {
 
         loops.execute(() -> EventLoop.current().execute(guest(() -> ran.complete(null))));
 
-        ran.get(10, SECONDS);
+        ran.get(30, SECONDS);
         loops.shutdown();
-        assertThat(loops.awaitTermination(10, SECONDS)).isTrue();
+        assertThat(loops.awaitTermination(30, SECONDS)).isTrue();
     }
 
     @Test
@@ -363,7 +364,7 @@ class EventLoopGroupTest {
             loop.execute(guest(() -> order.add("second guest")));
             loop.execute(guest(() -> done.complete(null)));
         });
-        done.get(10, SECONDS);
+        done.get(30, SECONDS);
         assertThat(order).containsExactly("guest", "urgent", "second guest");
         loops.shutdown();
     }
@@ -394,7 +395,7 @@ class EventLoopGroupTest {
                 }
             });
         });
-        assertThat(ran.await(10, SECONDS)).isTrue();
+        assertThat(ran.await(30, SECONDS)).isTrue();
         loops.shutdown();
         return tasks.get();
     }
@@ -418,7 +419,7 @@ class EventLoopGroupTest {
             }
         });
 
-        assertThat(done.await(10, SECONDS)).isTrue();
+        assertThat(done.await(30, SECONDS)).isTrue();
         loops.shutdown();
         assertThat(order).containsExactly("flush", "next task");
     }
@@ -451,7 +452,7 @@ class EventLoopGroupTest {
 
             loop.start();
 
-            assertThat(done.await(10, SECONDS)).isTrue();
+            assertThat(done.await(30, SECONDS)).isTrue();
             assertThat(order).containsExactly("reply", "second user task");
         } finally {
             loop.end();
@@ -483,7 +484,7 @@ class EventLoopGroupTest {
                         kit.spawn(parentOfThree(), DispatcherSelector.fromConfig("murmuration.loops"));
                 CompletableFuture<Set<Thread>> threads = new CompletableFuture<>();
                 parent.tell(threads);
-                assertThat(threads.get(10, SECONDS)).hasSize(1);
+                assertThat(threads.get(30, SECONDS)).hasSize(1);
                 all.addAll(threads.join());
             }
             assertThat(all).hasSizeBetween(2, 4);

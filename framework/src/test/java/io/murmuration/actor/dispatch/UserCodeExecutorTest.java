@@ -28,7 +28,7 @@ class UserCodeExecutorTest {
             code.run();
             here.complete(onLoop);
         }));
-        return here.get(10, SECONDS);
+        return here.get(30, SECONDS);
     }
 
     private boolean isOnTheLoop(long nanos) throws Exception {
@@ -40,7 +40,7 @@ class UserCodeExecutorTest {
         CompletableFuture<Thread> thread = new CompletableFuture<>();
         userCode.execute(() -> thread.complete(Thread.currentThread()));
 
-        assertThat(thread.get(10, SECONDS)).isNotSameAs(Thread.currentThread());
+        assertThat(thread.get(30, SECONDS)).isNotSameAs(Thread.currentThread());
         assertThat(isOnTheLoop(0)).isTrue();
     }
 
@@ -63,7 +63,7 @@ class UserCodeExecutorTest {
             began.complete(null);
             end.join();
         }));
-        began.get(10, SECONDS);
+        began.get(30, SECONDS);
         for (int i = 0; i < 11; i++) {
             loops.checkForStall();
         }
@@ -85,13 +85,13 @@ class UserCodeExecutorTest {
             });
             others.execute(() -> queuedOnLoop.complete(EventLoop.current() != null));
         });
-        began.get(10, SECONDS);
+        began.get(30, SECONDS);
 
         for (int i = 0; i < 11; i++) {
             loops.checkForStall();
         }
 
-        assertThat(queuedOnLoop.get(10, SECONDS)).isFalse();
+        assertThat(queuedOnLoop.get(30, SECONDS)).isFalse();
         assertThat(isOnTheLoop(others, () -> now.addAndGet(UserCodeExecutor.FALLBACK_NANOS)))
                 .isFalse();
         assertThat(isOnTheLoop(others, () -> {})).isTrue();
@@ -108,7 +108,7 @@ class UserCodeExecutorTest {
             ofMany.execute(() -> busy.complete(EventLoop.current() != null));
         });
 
-        assertThat(free.get(10, SECONDS)).isTrue();
-        assertThat(busy.get(10, SECONDS)).isFalse();
+        assertThat(free.get(30, SECONDS)).isTrue();
+        assertThat(busy.get(30, SECONDS)).isFalse();
     }
 }

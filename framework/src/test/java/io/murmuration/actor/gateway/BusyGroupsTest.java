@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.core.client.Crowd;
 import io.murmuration.core.model.ClientRpc.Propose;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -119,7 +120,7 @@ class BusyGroupsTest {
             assertThat(groups.isDense()).isTrue();
 
             kit.stop(first.gateway);
-            await().until(() -> !groups.isDense());
+            await().atMost(Duration.ofSeconds(30)).until(() -> !groups.isDense());
         } finally {
             kit.shutdownTestKit();
         }

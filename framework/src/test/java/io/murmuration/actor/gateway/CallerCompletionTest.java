@@ -108,7 +108,7 @@ class CallerCompletionTest {
             assertThat(result(sum)).isEqualTo(5);
         } finally {
             pool.shutdown();
-            assertThat(pool.awaitTermination(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(pool.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
         }
     }
 

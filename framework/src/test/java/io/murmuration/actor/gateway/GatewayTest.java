@@ -553,7 +553,7 @@ class GatewayTest {
             public Object decode(Encoded encoded) {
                 if (encoded.equals(text("7"))) {
                     decoding.countDown();
-                    Awaitility.await().until(() -> goOn.getCount() == 0);
+                    Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> goOn.getCount() == 0);
                 }
                 return super.decode(encoded);
             }
@@ -561,7 +561,7 @@ class GatewayTest {
         slow.inSession();
         CompletionStage<Long> first = slow.replica.ask(new Add(6));
         slow.reply(slow.next("n2", Propose.class), 2, new Reply.Replied(text("7")));
-        assertThat(decoding.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(decoding.await(30, TimeUnit.SECONDS)).isTrue();
 
         // It stops immediately, without waiting for callers' code.
         KIT.stop(slow.gateway, Duration.ofSeconds(10));
@@ -590,6 +590,7 @@ class GatewayTest {
         assertThat(asked).isBetween(50, (int) fixture.settings.gatewayBytesMax() / 500);
         goOn.countDown();
         Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
                 .untilAsserted(
                         () -> assertThat(fixture.replica.ask(new Put("x"))).isNotCompletedExceptionally());
     }
@@ -600,7 +601,7 @@ class GatewayTest {
             @Override
             public void onChange(long version, GroupChange change) {
                 holding.countDown();
-                Awaitility.await().until(() -> goOn.getCount() == 0);
+                Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> goOn.getCount() == 0);
             }
 
             @Override
@@ -611,13 +612,13 @@ class GatewayTest {
         fixture.gateway.tell(new WatchMessage.Join(slow));
         fixture.gateway.tell(new WatchMessage.MembersAre(Members.voting(List.of(new Peer("n2", UUID.randomUUID())))));
         fixture.gateway.tell(new WatchMessage.AskGroup(slow, 0));
-        assertThat(holding.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(holding.await(30, TimeUnit.SECONDS)).isTrue();
     }
 
     private static Thread stopping(GatewayFixture fixture) {
         Thread stopper = new Thread(() -> KIT.stop(fixture.gateway, Duration.ofSeconds(10)));
         stopper.start();
-        Awaitility.await().until(() -> stopper.getState() == Thread.State.TIMED_WAITING);
+        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> stopper.getState() == Thread.State.TIMED_WAITING);
         KIT.spawn(Behaviors.empty()); // the kit answers this after it has told the Gateway to stop
         return stopper;
     }

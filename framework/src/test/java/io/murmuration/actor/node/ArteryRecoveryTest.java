@@ -69,7 +69,7 @@ class ArteryRecoveryTest {
         n1.sayUntilHeard("n2", n2, ARTERY);
         for (int i = 0; i < 20; i++) {
             n1.say("n2", "once " + i);
-            assertThat(n2.heard.poll(10, TimeUnit.SECONDS)).isEqualTo(ARTERY + " once " + i);
+            assertThat(n2.heard.poll(30, TimeUnit.SECONDS)).isEqualTo(ARTERY + " once " + i);
         }
     }
 

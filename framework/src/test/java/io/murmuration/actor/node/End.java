@@ -82,7 +82,7 @@ final class End {
 
     private static Behavior<Object> late(Behavior<Object> actor) {
         return Behaviors.setup(context -> {
-            await().pollInSameThread().until(() -> EventLoop.current() == null);
+            await().atMost(Duration.ofSeconds(30)).pollInSameThread().until(() -> EventLoop.current() == null);
             return actor;
         });
     }
@@ -107,7 +107,7 @@ final class End {
             say(name, "hello");
             return (way + " hello").equals(other.heard.poll(100, TimeUnit.MILLISECONDS));
         });
-        await().until(() -> other.heard.poll(100, TimeUnit.MILLISECONDS) == null);
+        await().atMost(Duration.ofSeconds(30)).until(() -> other.heard.poll(100, TimeUnit.MILLISECONDS) == null);
     }
 
     void stop() {

@@ -55,7 +55,7 @@ final class NodeActorTest {
     }
 
     private static Throwable failure(CompletableFuture<?> future) {
-        assertThat(future).failsWithin(10, TimeUnit.SECONDS);
+        assertThat(future).failsWithin(30, TimeUnit.SECONDS);
         return future.handle((done, failure) -> failure).join();
     }
 
@@ -131,13 +131,13 @@ final class NodeActorTest {
         CompletableFuture<GatewayHandle> late = new CompletableFuture<>();
 
         node.tell(new NodeActor.StopAll(all));
-        all.get(10, TimeUnit.SECONDS);
+        all.get(30, TimeUnit.SECONDS);
         node.tell(new NodeActor.StopAll(again));
         node.tell(new NodeActor.StopGroup("bank", one));
         node.tell(start("bank", "pekko.actor.default-dispatcher", late));
 
-        again.get(10, TimeUnit.SECONDS);
-        one.get(10, TimeUnit.SECONDS);
+        again.get(30, TimeUnit.SECONDS);
+        one.get(30, TimeUnit.SECONDS);
         assertThat(failure(late)).hasMessage("This node is shutting down and cannot start a group.");
     }
 
@@ -151,7 +151,7 @@ final class NodeActorTest {
         assertThatThrownBy(() -> Murmuration.get(kit.system())
                         .stop("none")
                         .toCompletableFuture()
-                        .get(10, TimeUnit.SECONDS))
+                        .get(30, TimeUnit.SECONDS))
                 .hasMessageContaining("none is not running on this node");
     }
 }

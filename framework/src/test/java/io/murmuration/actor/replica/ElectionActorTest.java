@@ -154,7 +154,7 @@ final class ElectionActorTest {
         clock.addAndGet(timeout.toNanos());
         election.tell(new ElectionMessage.Wake());
         log.fishForMessage(
-                Duration.ofSeconds(5),
+                Duration.ofSeconds(30),
                 message -> message.equals(new LogMessage.Resign(1))
                         ? FishingOutcomes.complete()
                         : FishingOutcomes.continueAndIgnore());

@@ -109,7 +109,7 @@ class SnapshotsActorTest {
     private Snapshot encode(Object image) {
         codingThreads.add(Thread.currentThread().getName());
         try {
-            assertThat(codingMay.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(codingMay.await(30, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -407,7 +407,9 @@ class SnapshotsActorTest {
 
         snapshots.tell(new SnapshotsMessage.Covered(7));
 
-        Awaitility.await().untilAsserted(() -> assertThat(indicesInStore()).containsExactly(7L, 9L));
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(indicesInStore()).containsExactly(7L, 9L));
     }
 
     @Test
@@ -416,7 +418,7 @@ class SnapshotsActorTest {
         ActorRef<SnapshotsMessage> snapshots = running();
 
         snapshots.tell(new SnapshotsMessage.Take(new Image(5, "five"), new EntryId(5, 2)));
-        Awaitility.await().until(() -> !codingThreads.isEmpty());
+        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !codingThreads.isEmpty());
         snapshots.tell(new SnapshotsMessage.Requested());
 
         // While it is being encoded, the actor answers.
@@ -541,7 +543,9 @@ class SnapshotsActorTest {
         snapshots.tell(new SnapshotsMessage.Installed(3));
 
         parent.expectMessage(new SnapshotsMessage.Replaced());
-        Awaitility.await().untilAsserted(() -> assertThat(indicesInStore()).isEmpty());
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(indicesInStore()).isEmpty());
     }
 
     @Test

@@ -318,7 +318,7 @@ class StoreActorTest {
         }
 
         log.fishForMessage(
-                Duration.ofSeconds(5),
+                Duration.ofSeconds(30),
                 message -> message.equals(new StoreMessage.Written(Owner.LOG, 100))
                         ? org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes.complete()
                         : org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes.continueAndIgnore());
@@ -408,6 +408,7 @@ class StoreActorTest {
 
         log.expectMessage(new StoreMessage.Written(Owner.LOG, 1));
         Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(JOURNAL.persistedInStorage(id)).hasSize(2));
         assertThat(JOURNAL.persistedInStorage(id).get(0)).isEqualTo(entry(2));
     }
@@ -465,6 +466,7 @@ class StoreActorTest {
         parent.expectMessageClass(StoreMessage.Failed.class);
         parent.expectMessage(new Gone());
         Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(JOURNAL.persistedInStorage(id)).hasSize(2));
         election.expectNoMessage(Duration.ofMillis(50));
 
@@ -478,7 +480,7 @@ class StoreActorTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(30, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

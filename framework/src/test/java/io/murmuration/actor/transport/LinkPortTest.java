@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests both ends of a link in one process, over real sockets. */
-@Timeout(60)
+@Timeout(180)
 @Tag("extended")
 class LinkPortTest {
     private static final String A = "127.0.0.1:1111";
@@ -137,7 +137,7 @@ class LinkPortTest {
             sent.complete(null);
             go.join();
         });
-        sent.get(10, SECONDS);
+        sent.get(30, SECONDS);
 
         other.execute(() -> {
             a.send(B, wire("of the other loop"));
@@ -201,7 +201,7 @@ class LinkPortTest {
                 Thread.currentThread().interrupt();
             }
         });
-        blocked.get(10, SECONDS);
+        blocked.get(30, SECONDS);
         String mebibyte = "x".repeat(1 << 20);
         // More than the kernel and the buffer keep.
         for (int i = 0; i < 64; i++) {
@@ -283,7 +283,8 @@ class LinkPortTest {
                 byte[] bytes = new byte[answer.position()];
                 answer.flip().get(bytes);
                 taken.getOutputStream().write(frame(bytes));
-                await().until(() -> a.links.other(B).linked());
+                await().atMost(Duration.ofSeconds(30))
+                        .until(() -> a.links.other(B).linked());
                 // No reply is due, so silence is not a failure.
                 atA.expectNoMessage(Duration.ofSeconds(4));
                 assertThat(a.send(B, wire("are you there?"))).isTrue();
@@ -335,7 +336,7 @@ class LinkPortTest {
 
         // The loop polls its sockets after each of these.
         for (int i = 0; i < 1_000; i++) {
-            CompletableFuture.runAsync(() -> {}, b.loop).get(10, SECONDS);
+            CompletableFuture.runAsync(() -> {}, b.loop).get(30, SECONDS);
         }
         assertThat(tries).hasValueLessThan(100);
 
@@ -348,7 +349,7 @@ class LinkPortTest {
         connect();
         // As if a had forgotten the first.
         a.loop.execute(() -> a.links.closed(a.links.other(B).link()));
-        await().until(() -> !a.links.other(B).linked());
+        await().atMost(Duration.ofSeconds(30)).until(() -> !a.links.other(B).linked());
         connect();
         List<String> names = IntStream.range(0, 100).mapToObj(i -> "after " + i).toList();
         names.forEach(name -> b.send(A, wire(name)));
@@ -356,7 +357,7 @@ class LinkPortTest {
     }
 
     private void connect() {
-        await().atMost(10, SECONDS).until(() -> {
+        await().atMost(30, SECONDS).until(() -> {
             // Reconnects each time, because a connection that stays unanswered is abandoned.
             a.port.dial(B, b.at(), b.links.token);
             return a.links.other(B).linked() && b.links.other(A).linked();
@@ -420,7 +421,7 @@ class LinkPortTest {
                     made.completeExceptionally(e);
                 }
             });
-            port = made.get(10, SECONDS);
+            port = made.get(30, SECONDS);
         }
 
         boolean send(String address, Wire wire) {

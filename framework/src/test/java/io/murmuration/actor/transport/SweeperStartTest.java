@@ -56,7 +56,7 @@ final class SweeperStartTest {
     }
 
     private boolean reveal() {
-        await().pollDelay(Duration.ofSeconds(1)).until(() -> true);
+        await().atMost(Duration.ofSeconds(30)).pollDelay(Duration.ofSeconds(1)).until(() -> true);
         Arrays.setAll(GraphInterpreter$.MODULE$.currentInterpreter().logics(), at -> original[at]);
         return false;
     }

@@ -11,6 +11,7 @@ import io.murmuration.persistence.DiskImage.Outage;
 import io.murmuration.persistence.FaultyDisk;
 import io.murmuration.persistence.GatedDisk;
 import io.murmuration.persistence.directory.Storage;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -29,8 +30,9 @@ final class MarkWriterTest {
         try (Storage storage = Storage.open(disk, FOLDER, "n1", defaults)) {
             write(storage, "a", 1, "event");
 
-            await().until(() ->
-                    LostEndTest.markedEnd(disk.afterPowerFailure(Outage.DROP_UNFORCED, 0)) == endOf(disk, 1));
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() ->
+                            LostEndTest.markedEnd(disk.afterPowerFailure(Outage.DROP_UNFORCED, 0)) == endOf(disk, 1));
 
             List<String> before = disk.operations();
             storage.journal().updateMark();

@@ -57,7 +57,7 @@ final class SpaceRetryTest {
         JournalFixture.write(storage, "a", 1, "one");
         disk.at(disk.operations().size(), Fault.FULL);
         var writing = storage.journal().append(List.of(JournalFixture.event("a", 2, TEXT.repeat(2))));
-        await().until(() -> storage.journal().wasFullWithin(Duration.ofHours(1)));
+        await().atMost(Duration.ofSeconds(30)).until(() -> storage.journal().wasFullWithin(Duration.ofHours(1)));
         var queued = storage.journal().append(List.of(JournalFixture.event("a", 3, TEXT)));
         assertThat(writing).isNotDone();
 
@@ -80,7 +80,7 @@ final class SpaceRetryTest {
                 disk, space, JournalScript.PARENT, () -> new DurableMark(UUID.randomUUID(), SegmentId.of(1, 1), 0));
         disk.at(disk.operations().size(), Fault.FULL);
         var failure = CompletableFuture.supplyAsync(() -> catchThrowable(marks::update));
-        await().until(() -> space.hasWaitedWithin(Duration.ofHours(1)));
+        await().atMost(Duration.ofSeconds(30)).until(() -> space.hasWaitedWithin(Duration.ofHours(1)));
 
         space.close();
         marks.close();

@@ -109,8 +109,10 @@ class EntityShardsTest implements ShardClients {
 
         get(replica.ask(new Later("a", 5)));
         PendingWork pending = replica.admin().pendingWork();
-        await().untilAsserted(() ->
-                assertThat(get(pending.timers(null, 9)).items().toString()).contains("a/add", "cannot be stored"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(get(pending.timers(null, 9)).items().toString())
+                                .contains("a/add", "cannot be stored"));
         get(replica.ask(new Add("a", -50)));
         get(pending.retryTimer("a/add", TIMEOUT));
         get(replica.await(new Get("a"), value -> value == 55, TIMEOUT));
@@ -132,7 +134,8 @@ class EntityShardsTest implements ShardClients {
         awaitFailingEffect(of("a"), negative ? "negative" : "cannot be stored");
 
         get(of("b").ask(new Add("b", negative ? 20 : -20)));
-        await().until(() -> get(of("a").admin().pendingWork().effects(null, 9)).total() == 0);
+        await().atMost(TIMEOUT)
+                .until(() -> get(of("a").admin().pendingWork().effects(null, 9)).total() == 0);
         assertThat(get(of("b").query(new Get("b")))).isEqualTo(negative ? 10 : 90);
     }
 
@@ -178,10 +181,12 @@ class EntityShardsTest implements ShardClients {
     }
 
     private static void awaitFailingEffect(Replica<?> replica, String error) {
-        await().untilAsserted(() -> assertThat(get(replica.admin().pendingWork().effects(null, 9))
-                        .items()
-                        .toString())
-                .contains(error));
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(get(replica.admin().pendingWork().effects(null, 9))
+                                        .items()
+                                        .toString())
+                                .contains(error));
     }
 
     private String inOtherShardThan(String key) {

@@ -98,7 +98,7 @@ final class JvmNetworkTest {
 
         Files.delete(directory.resolve("changes"));
 
-        await().until(() -> !listens(port));
+        await().atMost(Duration.ofSeconds(30)).until(() -> !listens(port));
     }
 
     private static boolean listens(int port) throws IOException {

@@ -58,18 +58,18 @@ class BankHttpTest {
     @AfterAll
     void stopSystem() throws Exception {
         system.terminate();
-        system.getWhenTerminated().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        system.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
     @BeforeEach
     void bind() throws Exception {
         if (server != null) {
-            server.stop().toCompletableFuture().get(10, TimeUnit.SECONDS);
+            server.stop().toCompletableFuture().get(30, TimeUnit.SECONDS);
         }
         bank = new FakeReplica();
         server = BankServer.bind(system, bank.replica(), "127.0.0.1", 0, () -> 4711)
                 .toCompletableFuture()
-                .get(10, TimeUnit.SECONDS);
+                .get(30, TimeUnit.SECONDS);
     }
 
     @Test
@@ -410,7 +410,7 @@ class BankHttpTest {
             assertThat(first.get("diskBytes").asLong()).isEqualTo(4711);
             assertThat(first.get("window").get("payments").asInt()).isZero();
             assertThat(second.get("role").asText()).isEqualTo("follower");
-            server.stop().toCompletableFuture().get(10, TimeUnit.SECONDS);
+            server.stop().toCompletableFuture().get(30, TimeUnit.SECONDS);
             assertThat(ends(lines)).isTrue();
         }
     }

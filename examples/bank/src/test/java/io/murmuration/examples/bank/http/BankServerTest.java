@@ -49,7 +49,7 @@ class BankServerTest {
     @AfterEach
     void stopSystem() throws Exception {
         system.terminate();
-        system.getWhenTerminated().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        system.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
     @Test
@@ -67,7 +67,7 @@ class BankServerTest {
         var request = org.apache.pekko.http.javadsl.model.HttpRequest.create();
         handler.apply(request);
 
-        HttpResponse refused = handler.apply(request).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        HttpResponse refused = handler.apply(request).toCompletableFuture().get(30, TimeUnit.SECONDS);
         answer.complete(HttpResponse.create());
 
         assertThat(refused.status().intValue()).isEqualTo(429);
@@ -93,7 +93,7 @@ class BankServerTest {
                 .withSettings(BankServer.settings(system))
                 .bind(new BankRoutes(bank.replica(), events, Duration.ofMillis(100)).route())
                 .toCompletableFuture()
-                .get(10, TimeUnit.SECONDS);
+                .get(30, TimeUnit.SECONDS);
         try (Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(), binding.localAddress().getPort())) {
             socket.setSoTimeout(10_000);
@@ -111,7 +111,7 @@ class BankServerTest {
     void eventStreamContinuesWhileTheMachineIsStalled() throws Exception {
         BankServer server = BankServer.bind(system, bank.replica(), "127.0.0.1", 0, () -> 0)
                 .toCompletableFuture()
-                .get(10, TimeUnit.SECONDS);
+                .get(30, TimeUnit.SECONDS);
         bank.getStuck();
 
         java.net.http.HttpResponse<InputStream> stream =
@@ -123,7 +123,7 @@ class BankServerTest {
             assertThat(view.get("role").asText()).isEqualTo("leader");
             assertThat(view.has("window")).isFalse();
         }
-        server.stop().toCompletableFuture().get(10, TimeUnit.SECONDS);
+        server.stop().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
     private static HttpRequest.Builder request(InetSocketAddress server, String path) {
