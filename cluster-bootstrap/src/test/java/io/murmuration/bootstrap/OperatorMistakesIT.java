@@ -169,7 +169,7 @@ class OperatorMistakesIT {
 
     @Test
     void theLeaderReportsAMemberWithOtherTimingSettings() {
-        nodes.start("n1");
+        nodes.start("n1", "-Dmurmuration.priority=9"); // so it leads again after an unplanned election
         nodes.start("n2");
         nodes.start("n3", "-Dmurmuration.election-timeout=2s", "-Dmurmuration.lease-reads=10%");
         result(nodes.replica("n1").admin().transferLeadership("n1", LONG));

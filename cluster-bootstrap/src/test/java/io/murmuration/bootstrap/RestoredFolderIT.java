@@ -89,6 +89,8 @@ final class RestoredFolderIT {
                 "n1=127.0.0.1:" + ports.get(0) + ",n2=127.0.0.1:" + ports.get(1) + ",n3=127.0.0.1:" + ports.get(2),
                 "--data-dir",
                 folder.resolve(name).toString(),
+                // A new leader would not know what the follower had acknowledged.
+                "-Dmurmuration.election-timeout=3s",
                 "-Dpekko.cluster.seed-nodes=[]",
                 "-Dpekko.remote.artery.advanced.shutdown-flush-timeout=50ms",
                 "-Dmurmuration.bootstrap.management=off"));

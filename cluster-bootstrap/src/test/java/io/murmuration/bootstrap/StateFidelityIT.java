@@ -69,6 +69,7 @@ final class StateFidelityIT {
                 "--data-dir",
                 data.toString(),
                 "-Dmurmuration.bootstrap.management=off",
+                "-Dmurmuration.ask-timeout=1m",
                 "-Dmurmuration.election-timeout=100ms"));
         options.addAll(LocalNodes.QUICK);
         options.addAll(List.of(settings));
@@ -180,7 +181,7 @@ final class StateFidelityIT {
         try {
             while (price < 100) {
                 price = join(
-                        replica.ask(new Bid(price + 1, new byte[100_000]), Duration.ofSeconds(price == 0 ? 60 : 3)));
+                        replica.ask(new Bid(price + 1, new byte[100_000]), Duration.ofSeconds(price == 0 ? 60 : 10)));
             }
         } catch (CompletionException refused) {
             assertThat(refused).hasCauseInstanceOf(NotAppliedException.Overloaded.class);

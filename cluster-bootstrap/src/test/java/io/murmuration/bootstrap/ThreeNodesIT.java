@@ -36,7 +36,10 @@ final class ThreeNodesIT {
     @BeforeEach
     void start() throws Exception {
         loads.clear();
-        cluster.run(nodes::start);
+        cluster.run(() -> {
+            nodes.start();
+            nodes.leader(nodes.all());
+        });
     }
 
     @AfterAll

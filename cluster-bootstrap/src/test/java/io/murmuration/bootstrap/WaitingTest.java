@@ -14,6 +14,7 @@ import io.murmuration.NotAppliedException;
 import io.murmuration.Replica;
 import io.murmuration.Versioned;
 import io.murmuration.actor.metrics.NodeMetrics;
+import io.murmuration.core.model.FeatureLevel;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
@@ -110,6 +111,8 @@ final class WaitingTest {
         replica = member.start(board("board"));
         client = other.client("board", Post.class, Question.class);
         result(client.query(new Notes(), LONG));
+        // The activation is an entry, and a test counts entries.
+        await().atMost(LONG).until(() -> result(replica.status()).featureLevel() == FeatureLevel.LATEST);
     }
 
     @AfterEach
@@ -203,7 +206,14 @@ final class WaitingTest {
         assertThat(version).matches("[0-9a-f]{32}");
         assertThat(result(on(remote).awaitChange(new Distinct(true), "unknown", LONG)))
                 .isEqualTo(new Versioned<>(Set.of("a", "b"), version));
-        failure(on(remote).awaitChange(new Distinct(true), version, Duration.ofMillis(700)))
+        // Only a wait that has had its first answer can time out. Before that, NoLeader is correct.
+        Throwable ended = await().atMost(LONG)
+                .until(
+                        () -> result(on(remote)
+                                .awaitChange(new Distinct(true), version, Duration.ofMillis(700))
+                                .handle((value, failure) -> failure)),
+                        failure -> !(failure instanceof NotAppliedException.NoLeader));
+        assertThat(ended)
                 .isInstanceOf(TimeoutException.class)
                 .hasMessage("The answer to a query of group board was not seen to change within 700 ms.");
     }

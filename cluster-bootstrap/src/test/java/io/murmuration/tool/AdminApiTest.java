@@ -50,11 +50,7 @@ final class AdminApiTest {
     @BeforeAll
     static void start(@TempDir Path root) throws IOException {
         nodes = new AdminNodes(root, "n1");
-        node = nodes.start(
-                "n1",
-                "-Dmurmuration.election-timeout=200ms",
-                "-Dpekko.http.server.request-timeout=2s",
-                "-Dpekko.http.server.idle-timeout=3s");
+        node = nodes.start("n1", "-Dmurmuration.election-timeout=200ms");
         sums = node.start(counter("sums"));
         other = node.start(counter("other"));
         nodes.run("n1", "status --wait").exits(0);
@@ -188,12 +184,24 @@ final class AdminApiTest {
     }
 
     @Test
-    void followsWorkThatOutlastsTheServersRequestAndIdleTimeouts() {
-        // The leader gives up on the silent node after 20 election timeouts.
-        CommandRun run = nodes.run("n1", "members add n4 --group other --json").exits(1);
+    void followsWorkThatOutlastsTheServersRequestAndIdleTimeouts() throws IOException {
+        // Its own node, because these timeouts would cut the requests of the other tests short.
+        try (AdminNodes hasty = new AdminNodes(directory, "n1")) {
+            result(hasty.start(
+                            "n1",
+                            "-Dmurmuration.election-timeout=200ms",
+                            "-Dpekko.http.server.request-timeout=2s",
+                            "-Dpekko.http.server.idle-timeout=3s")
+                    .start(counter("other"))
+                    .ask(new AdminNodes.Add(1), AdminNodes.LONG));
 
-        assertThat(run.json().path("error").asText()).contains("did not answer the request to join");
-        assertThat(run.err()).contains("Waiting for a reply from");
+            // The leader gives up on the silent node after 20 election timeouts.
+            CommandRun run =
+                    hasty.run("n1", "members add n4 --group other --json").exits(1);
+
+            assertThat(run.json().path("error").asText()).contains("did not answer the request to join");
+            assertThat(run.err()).contains("Waiting for a reply from");
+        }
     }
 
     @Test

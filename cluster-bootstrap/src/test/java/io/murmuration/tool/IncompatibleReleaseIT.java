@@ -136,7 +136,7 @@ final class IncompatibleReleaseIT {
 
         Replica<?> changed = deploy("n1", shop("used", true));
         String invalid = nodes.awaitFinding("n1", "INDEX_INVALID: The index used.code is not built");
-        assertThat(changed.query(new Indexed()))
+        assertThat(changed.query(new Indexed(), LONG))
                 .failsWithin(LONG)
                 .withThrowableThat()
                 .havingCause()

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator sees of timers, effects and idempotency keys, on nodes in the test's JVM. */
 @Tag("extended")
-@Tag("parallel")
 final class ManagedStateIT {
     private static final String ALL = "n1,n2,n3";
     private static final String TIMEOUT = "-Dmurmuration.election-timeout=400ms";

@@ -182,7 +182,10 @@ final class PendingWorkIT {
         for (String id : ids) {
             nodes.run("n2", "timers discard --group keys --confirm keys", id).exits(0);
         }
-        assertThat(json("n2", "timers --group keys").path("total").asInt()).isZero();
+        // A list is local, and a follower may have the reply before it has applied the entry.
+        eventually(
+                () -> assertThat(json("n2", "timers --group keys").path("total").asInt())
+                        .isZero());
     }
 
     @Test
@@ -270,7 +273,8 @@ final class PendingWorkIT {
                     .contains("sharded service s");
             nodes.run("n1", kind + " discard --group s-0-of-1 --confirm s-0-of-1", id)
                     .exits(0);
-            assertThat(json("n1", kind + " --group s-0-of-1").path("items")).isEmpty();
+            eventually(() -> assertThat(json("n1", kind + " --group s-0-of-1").path("items"))
+                    .isEmpty());
         }
     }
 

@@ -36,7 +36,8 @@ final class Spy {
     }
 
     void awaitWaiters(int count) {
-        await().atMost(Duration.ofSeconds(30))
+        // Less than wait-max, which ends any wait.
+        await().atMost(Duration.ofSeconds(20))
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> waits.stream().filter(wait -> !wait.isDone()).count() == count);
     }

@@ -17,6 +17,11 @@ final class TestNode {
     static final MurmurationNode NODE = start();
     static final Replica<Counters> COUNTERS = NODE.start(Group.of("counters", Counters.machine()));
 
+    static {
+        // Requests have the default timeout, which a cold JVM can spend on the first election.
+        COUNTERS.ready().toCompletableFuture().join();
+    }
+
     private TestNode() {}
 
     private static MurmurationNode start() {

@@ -296,7 +296,8 @@ final class WaitingTest {
             }
 
             spy.awaitWaiters(0);
-            await().atMost(Duration.ofSeconds(30))
+            // Less than wait-max, which ends any wait.
+            await().atMost(Duration.ofSeconds(20))
                     .until(() -> get(server.port(), another).status() == 200);
         }
     }

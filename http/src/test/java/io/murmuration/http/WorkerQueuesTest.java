@@ -9,11 +9,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,9 +28,10 @@ final class WorkerQueuesTest {
             TestNode.NODE.start(Group.of("jobs-" + UUID.randomUUID(), JobQueue.machine()));
     private final AtomicInteger commands = new AtomicInteger();
     private final AtomicInteger reads = new AtomicInteger();
+    private volatile CompletableFuture<Void> replies = CompletableFuture.completedFuture(null);
     private final Spy spy = new Spy(jobs, (method, result) -> {
         (method.equals("ask") ? commands : reads).incrementAndGet();
-        return result;
+        return method.equals("ask") ? replies.thenCompose(released -> result) : result;
     });
     private final Calls.Call take = Calls.commandWhen(
             JobQueue.Take.class,
@@ -37,6 +40,11 @@ final class WorkerQueuesTest {
             new WorkerQueues(TestNode.NODE.system().executionContext()));
     private final List<Exchange> exchanges = new CopyOnWriteArrayList<>();
     private final List<Object> taken = new CopyOnWriteArrayList<>();
+
+    @BeforeEach
+    void awaitLeader() {
+        jobs.ready().toCompletableFuture().join();
+    }
 
     @AfterEach
     void leave() {
@@ -82,7 +90,10 @@ final class WorkerQueuesTest {
     @Test
     void aBacklogIsTakenInGrowingRounds() {
         IntStream.range(0, 100).forEach(job -> submit());
+        // Otherwise the first worker could take job after job before the others arrive.
+        replies = new CompletableFuture<>();
         IntStream.range(0, 100).forEach(worker -> work());
+        replies.complete(null);
 
         await().atMost(LONG).until(() -> taken.size() == 100);
         assertThat(reads).hasValueLessThan(50);

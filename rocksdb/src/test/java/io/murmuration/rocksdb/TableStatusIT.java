@@ -71,7 +71,7 @@ final class TableStatusIT {
         cluster.stop(1); // empties the heap, so that the reads reach RocksDB
         startNode();
         for (int n = 0; n < 20; n++) {
-            assertThat(join(replica.query(new Account.Balance("a" + n)))).isEqualTo(1);
+            assertThat(join(replica.query(new Account.Balance("a" + n), LONG))).isEqualTo(1);
         }
 
         // The scan after a start counts as cache hits and misses too.

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -102,6 +103,7 @@ class EventLoopGroupTest {
     void electionsAndHeartbeatsRunBeforeAllElse() throws Exception {
         ActorTestKit kit = ActorTestKit.create(
                 ConfigFactory.parseString("murmuration.loops.loops.parallelism-max = 1\npekko.actor.provider = local")
+                        .withFallback(ManualTime.config()) // no stall check moves a loop
                         .withFallback(ConfigFactory.load()));
         List<String> order = new CopyOnWriteArrayList<>();
         CountDownLatch all = new CountDownLatch(4);
@@ -476,6 +478,7 @@ class EventLoopGroupTest {
     @Test
     void theChildrenOfOneParentRunOnOneThread() throws Exception {
         ActorTestKit kit = ActorTestKit.create(ConfigFactory.parseString("murmuration.loops.loops.parallelism-min = 4")
+                .withFallback(ManualTime.config()) // no stall check moves a loop
                 .withFallback(ConfigFactory.load()));
         try {
             Set<Thread> all = ConcurrentHashMap.newKeySet();

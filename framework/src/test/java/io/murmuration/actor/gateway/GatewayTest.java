@@ -242,15 +242,18 @@ class GatewayTest {
         GatewayFixture failing = new GatewayFixture(KIT, new GatewayFixture.TextCodec()).inSession();
         failing.gateway.tell(new GatewayMessage.ReplicaDown(ReplicaRole.STOPPED, "The fold of Add burns."));
         failing.up();
+        // First, because a command with a short timeout may expire unsent.
+        CompletionStage<Long> asked = failing.replica.ask(new Add(7), Duration.ofMinutes(1));
+        Propose sent = failing.next("n2", Propose.class);
+        assertThat(sent.proposals()).hasSize(1);
 
         assertThat(failure(failing.replica.ask(new Add(5), Duration.ofMillis(100))))
                 .hasMessageEndingWith("since this node's replica stopped: The fold of Add burns.");
-        assertThat(failing.next("n2", Propose.class).proposals()).hasSize(1);
+
         assertThat(result(failing.replica.status()).problem())
                 .endsWith("restarted after it had stopped: The fold of Add burns.");
 
-        CompletionStage<Long> asked = failing.replica.ask(new Add(7));
-        failing.reply(failing.next("n2", Propose.class), 3, new Reply.Replied(text("7")));
+        failing.reply(sent, 2, new Reply.Replied(text("7")));
         result(asked);
         assertThat(failure(failing.replica.ask(new Add(5), Duration.ofMillis(100))))
                 .hasMessageNotContaining("burns");

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.DeadLetter;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
@@ -69,7 +68,7 @@ class ArteryRecoveryTest {
         n1.sayUntilHeard("n2", n2, ARTERY);
         for (int i = 0; i < 20; i++) {
             n1.say("n2", "once " + i);
-            assertThat(n2.heard.poll(30, TimeUnit.SECONDS)).isEqualTo(ARTERY + " once " + i);
+            assertThat(n2.nextHeard()).isEqualTo(ARTERY + " once " + i);
         }
     }
 

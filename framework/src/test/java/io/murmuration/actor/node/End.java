@@ -110,6 +110,15 @@ final class End {
         await().atMost(Duration.ofSeconds(30)).until(() -> other.heard.poll(100, TimeUnit.MILLISECONDS) == null);
     }
 
+    /** Skips the greetings of {@link #sayUntilHeard} that arrive late. */
+    String nextHeard() throws InterruptedException {
+        String next;
+        do {
+            next = heard.poll(30, TimeUnit.SECONDS);
+        } while (next != null && next.endsWith(" hello"));
+        return next;
+    }
+
     void stop() {
         ActorTestKit.shutdown(system);
         assertThat(PekkoAssumption.failures()).isEmpty();

@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -67,6 +68,7 @@ final class HeartbeatsActorTest {
         ActorTestKit kit = ActorTestKit.create(
                 ConfigFactory.parseString("murmuration.loops.loops { parallelism-max = 1, turn-max = 1h }\n"
                                 + "pekko.actor.provider = local")
+                        .withFallback(ManualTime.config()) // no stall check moves a loop
                         .withFallback(ConfigFactory.load()));
         DispatcherSelector loop = DispatcherSelector.fromConfig("murmuration.loops");
         TestProbe<Wire> other = kit.createTestProbe();

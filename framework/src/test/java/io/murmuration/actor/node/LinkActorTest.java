@@ -50,7 +50,7 @@ class LinkActorTest {
         n3.sayUntilHeard("n2", n2, BESIDE);
         n1.knows("n3", n3);
         n1.say("n3", "at once");
-        assertThat(n3.heard.poll(30, TimeUnit.SECONDS)).isEqualTo(BESIDE + " at once");
+        assertThat(n3.nextHeard()).isEqualTo(BESIDE + " at once");
     }
 
     /** As on a busy machine, where a new process spends a while loading classes. */
@@ -73,7 +73,7 @@ class LinkActorTest {
         n2.sayUntilHeard("n1", n1, ARTERY);
         for (int i = 0; i < 20; i++) {
             n1.say("n2", "more");
-            assertThat(n2.heard.poll(30, TimeUnit.SECONDS)).isEqualTo(ARTERY + " more");
+            assertThat(n2.nextHeard()).isEqualTo(ARTERY + " more");
         }
         assertThat(n1.links.other(n2.address).linked()).isFalse();
     }

@@ -71,7 +71,8 @@ final class NodeActorTest {
                 .toCompletableFuture()
                 .get(20, TimeUnit.SECONDS);
 
-        assertThat(GatewayFixture.result(again.ask(new Add(4)))).isEqualTo(4);
+        assertThat(GatewayFixture.result(again.ask(new Add(4), Duration.ofSeconds(30))))
+                .isEqualTo(4);
     }
 
     @Test

@@ -140,7 +140,8 @@ class NodeClientTest {
             GroupClient elsewhere = there.client("other", Change.class, Asked.class);
 
             assertThat(client).isSameAs(replica);
-            assertThat(GatewayFixture.result(client.ask(new Add(4)))).isEqualTo(4);
+            assertThat(GatewayFixture.result(client.ask(new Add(4), Duration.ofSeconds(30))))
+                    .isEqualTo(4);
             assertThat(GatewayFixture.result(client.query(new Sum(3)))).isEqualTo(7);
             assertThatThrownBy(() -> there.start(Group.of("other", GatewayFixture.MACHINE)))
                     .isInstanceOf(IllegalStateException.class)

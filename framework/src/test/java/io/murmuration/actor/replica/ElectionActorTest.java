@@ -123,6 +123,7 @@ final class ElectionActorTest {
                 context(timeout, Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, null));
         election.tell(neighbours(election));
         fence(election, 0, EntryId.NONE);
+        assertThat(status(election).role()).isEqualTo(Role.FOLLOWER); // so it has read the fence at the old time
         clock.addAndGet(2 * timeout.toNanos());
         election.tell(new ElectionMessage.Wake());
 
@@ -163,9 +164,16 @@ final class ElectionActorTest {
 
     @Test
     void electionTimerStartsAPreVote() {
-        ActorRef<ElectionMessage> election = spawned(Duration.ofMillis(50), Ballot.NONE);
+        // The timer is real. The clock moves only once, or a second campaign could replace the first.
+        Duration timeout = Duration.ofMillis(50);
+        AtomicLong clock = new AtomicLong(1_000_000_000L);
+        ActorRef<ElectionMessage> election = kit.spawn(ElectionActor.create(
+                context(timeout, Ballot.NONE), clock::get, new SplittableRandom(1), () -> false, null));
         election.tell(neighbours(election));
         fence(election, 0, EntryId.NONE);
+        assertThat(status(election).role()).isEqualTo(Role.FOLLOWER);
+
+        clock.addAndGet(2 * timeout.toNanos());
 
         fence(election, 0, EntryId.NONE);
 

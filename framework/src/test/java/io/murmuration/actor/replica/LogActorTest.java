@@ -70,7 +70,7 @@ class LogActorTest {
     private final TestProbe<LogMessage> otherLog = KIT.createTestProbe(LogMessage.class);
     private final TestProbe<GatewayMessage> askersGateway = KIT.createTestProbe(GatewayMessage.class);
     private final ActorRef<LogMessage> log = KIT.spawn(LogActor.create(
-            context(otherLog.ref(), askersGateway.ref()),
+            context(otherLog.ref(), askersGateway.ref(), Duration.ofMillis(200)),
             new LinkWindows(),
             new LogDiskBudget(Long.MAX_VALUE),
             new DiskSpace(0),
@@ -88,13 +88,14 @@ class LogActorTest {
         KIT.shutdownTestKit();
     }
 
-    private static ReplicaContext context(ActorRef<LogMessage> otherLog, ActorRef<GatewayMessage> askersGateway) {
+    private static ReplicaContext context(
+            ActorRef<LogMessage> otherLog, ActorRef<GatewayMessage> askersGateway, Duration electionTimeout) {
         GroupSettings settings = new GroupSettings(
                 "n1",
                 List.of("n1", "n2"),
                 true,
                 false,
-                Duration.ofMillis(200),
+                electionTimeout,
                 Duration.ofSeconds(1),
                 1000,
                 1 << 20,
@@ -328,7 +329,7 @@ class LogActorTest {
         TestInbox<LogMessage> far = TestInbox.create();
         TestInbox<StoreMessage> disk = TestInbox.create();
         BehaviorTestKit<LogMessage> kit = BehaviorTestKit.create(LogActor.create(
-                context(far.getRef(), askersGateway.ref()),
+                context(far.getRef(), askersGateway.ref(), Duration.ofMinutes(1)),
                 new LinkWindows(),
                 new LogDiskBudget(Long.MAX_VALUE),
                 new DiskSpace(0),

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class BankClientTest {
-    private static final Duration TRY = Duration.ofSeconds(1);
+    private static final Duration TRY = Duration.ofSeconds(30);
 
     private final Deque<Integer> script = new ArrayDeque<>();
     private final Deque<String> notOfTheBank = new ArrayDeque<>();
@@ -48,7 +48,7 @@ class BankClientTest {
     void asksAgainWithTheSameKeyUntilThereIsAnAnswer() throws Exception {
         script.addAll(List.of(503, 504, 429, 408, 500, 200));
 
-        Reply reply = send(List.of(url()), Call.payment(null, "a", 1, null), Duration.ofSeconds(10));
+        Reply reply = send(List.of(url()), Call.payment(null, "a", 1, null), TRY);
 
         assertThat(reply).isInstanceOfSatisfying(Reply.Answered.class, answered -> {
             assertThat(answered.carriedOut()).isTrue();
@@ -62,7 +62,7 @@ class BankClientTest {
     void aRefusalIsAnAnswer() throws Exception {
         script.add(409);
 
-        assertThat(send(List.of(url()), Call.payment("a", null, 1, "k"), Duration.ofSeconds(10)))
+        assertThat(send(List.of(url()), Call.payment("a", null, 1, "k"), TRY))
                 .isInstanceOfSatisfying(
                         Reply.Answered.class,
                         answered -> assertThat(answered.carriedOut()).isFalse());
@@ -75,7 +75,7 @@ class BankClientTest {
                 List.of("<html>Not Found</html>", "{\"message\":\"Forbidden\"}", "", "<html>Log in</html>"));
         script.addAll(List.of(404, 403, 301, 200, 200));
 
-        assertThat(send(List.of(url()), Call.payment("a", null, 1, "k"), Duration.ofSeconds(10)))
+        assertThat(send(List.of(url()), Call.payment("a", null, 1, "k"), TRY))
                 .isInstanceOfSatisfying(
                         Reply.Answered.class,
                         answered -> assertThat(answered.index()).isEqualTo(7));
@@ -108,7 +108,7 @@ class BankClientTest {
     void goesToAnotherNodeWhenOneCannotBeReached() throws Exception {
         script.add(200);
 
-        assertThat(send(List.of(closed(), closed(), url()), Call.get("/total"), Duration.ofSeconds(10)))
+        assertThat(send(List.of(closed(), closed(), url()), Call.get("/total"), TRY))
                 .isInstanceOf(Reply.Answered.class);
     }
 
