@@ -102,6 +102,12 @@ final class Comparison implements Callable<Integer> {
     private int accounts;
 
     @Option(
+            names = "--pools",
+            split = ",",
+            description = "Tries these sizes of PostgreSQL's connection pool, and measures each load with its best.")
+    private List<Integer> pools = List.of();
+
+    @Option(
             names = "--pause",
             split = ",",
             description = "Systems to pause (SIGSTOP) during the windows of the others, which must be shorter than"
@@ -184,6 +190,9 @@ final class Comparison implements Callable<Integer> {
                 try (Driver theirs = new Driver(driver, system, first, environment())) {
                     String settings = theirs.settings();
                     prepare(theirs);
+                    for (Load load : pools.isEmpty() ? List.<Load>of() : measured()) {
+                        settings += "; " + theirs.choosePool(load, pools, seconds);
+                    }
 
                     for (double roundTrip : roundTrips.isEmpty() ? List.of(0.0) : roundTrips) {
                         pairs.add(compare(ours, theirs, settings, roundTrip, out));
@@ -217,6 +226,10 @@ final class Comparison implements Callable<Integer> {
         }
         if (rate < 0 || accounts < 0) {
             throw new ParameterException(spec.commandLine(), "--rate and --accounts must not be negative.");
+        }
+        if (!pools.isEmpty() && (Collections.min(pools) < 1 || rate > 0 || !with.equals(List.of("postgres")))) {
+            throw new ParameterException(
+                    spec.commandLine(), "--pools needs positive sizes, --with postgres and no --rate.");
         }
         if (accounts > 0 && failovers > 0) {
             throw new ParameterException(spec.commandLine(), "Measure --failovers without --accounts.");

@@ -3,6 +3,7 @@ package io.murmuration.benchmarks.compare;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.benchmarks.measure.CpuTimes;
+import io.murmuration.benchmarks.measure.Medians;
 import io.murmuration.benchmarks.measure.Window;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -10,9 +11,13 @@ import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -28,6 +33,7 @@ import java.util.stream.Stream;
 public final class Driver implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int END_SECONDS = 60;
+    private static final int POOL_PASSES = 3;
 
     /** Generous, because a custom driver may build its system before it first responds. */
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(15);
@@ -38,6 +44,7 @@ public final class Driver implements AutoCloseable {
     private final Process process;
     private final PrintWriter requests;
     private final BufferedReader answers;
+    private final Map<Load, Integer> pools = new HashMap<>();
 
     /** The workload of a window. The payload of a read is 0. */
     public record Load(String operation, int open, int payload) {}
@@ -76,6 +83,23 @@ public final class Driver implements AutoCloseable {
         String unused = ask("fill " + keys + " " + payload, RESPONSE_TIMEOUT);
     }
 
+    /** Tries pool sizes in alternating windows, keeps the fastest for this load, and describes the result. */
+    String choosePool(Load load, List<Integer> sizes, double seconds) throws IOException {
+        Map<Integer, List<Window>> windows = new TreeMap<>();
+        for (int pass = 0; pass < POOL_PASSES; pass++) {
+            for (int size : sizes) {
+                pools.put(load, size);
+                windows.computeIfAbsent(size, any -> new ArrayList<>()).add(measure(load, seconds, Long.MAX_VALUE));
+            }
+        }
+        Map<Integer, Long> rates = new TreeMap<>();
+        windows.forEach((size, own) -> rates.put(size, Medians.of(own).get(0).perSecond()));
+        int best =
+                Collections.max(rates.entrySet(), Map.Entry.comparingByValue()).getKey();
+        pools.put(load, best);
+        return "changed to " + best + " for " + load.operation() + " " + load.open() + ", from the rates " + rates;
+    }
+
     /** Kills and restarts the leader, and returns the outage in milliseconds. */
     double failover() throws IOException {
         return Double.parseDouble(ask("kill", RESPONSE_TIMEOUT));
@@ -87,6 +111,9 @@ public final class Driver implements AutoCloseable {
 
     /** Measures one window, and marks it if other work used more than {@code othersMax} percent of a core. */
     public Window measure(Load load, double seconds, long othersMax) throws IOException {
+        if (pools.containsKey(load)) {
+            String unused = ask("pool " + pools.get(load), RESPONSE_TIMEOUT);
+        }
         List<ProcessHandle> own = processes();
         CpuTimes before = CpuTimes.now(own.stream());
         JsonNode response = JSON.readTree(ask(

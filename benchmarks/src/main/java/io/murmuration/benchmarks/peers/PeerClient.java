@@ -31,6 +31,11 @@ public interface PeerClient extends Closeable {
         throw new UnsupportedOperationException("This adapter has a fixed number of keys.");
     }
 
+    /** Sets the number of connections that later requests share. */
+    default void resizePool(int size) {
+        throw new UnsupportedOperationException("This adapter has no connection pool.");
+    }
+
     /** Reads a counter linearizably. */
     CompletableFuture<Long> read(long key);
 

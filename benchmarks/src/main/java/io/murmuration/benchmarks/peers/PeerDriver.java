@@ -95,11 +95,15 @@ final class PeerDriver {
                             case "paced" -> pacedWindow(client, requests);
                             case "slow" -> windowWithSlowFollower(client, requests);
                             case "fill" -> fill(client, requests.nextInt(), requests.nextInt());
+                            case "pool" -> {
+                                client.resizePool(requests.nextInt());
+                                yield "ok";
+                            }
                             case "rtt" -> roundTrip(requests.nextDouble());
                             case "kill" -> failover(client);
                             default ->
                                 throw new IllegalArgumentException("Unknown request " + operation
-                                        + ". Use settings, add, read, hot, paced, slow, fill, rtt or kill.");
+                                        + ". Use settings, add, read, hot, paced, slow, fill, pool, rtt or kill.");
                         });
             }
         }

@@ -117,6 +117,33 @@ final class ComparisonTest {
     }
 
     @Test
+    void measuresEachLoadWithItsFastestPool() throws Exception {
+        String pooled = DRIVER.replace("slow|", "postgres|")
+                .replace("rest; do", "rest; do if [ $what = pool ]; then p=$open; echo ok; continue; fi")
+                .replace("printf", "case $what$p in add8|hot4) n=150;; *[0-9]) n=100;; esac; printf");
+
+        assertThat(Comparison.run(
+                        new PrintWriter(out, true),
+                        new PrintWriter(errors, true),
+                        "--with=postgres",
+                        "--pools=4,8,16",
+                        "--loads=64,hot",
+                        "--warm-up=0",
+                        "--repeat=2",
+                        "--seconds=1",
+                        "--",
+                        "sh",
+                        "-c",
+                        pooled))
+                .isZero();
+
+        assertThat(pairs().get(0).get("settings").asText()).contains("8 for add", "4 for hot");
+        assertThat(pairs().get(0).get("ratios"))
+                .map(ratio -> ratio.get("perSecond").asDouble())
+                .containsExactly(2.0, 2.0);
+    }
+
+    @Test
     void repeatsTheComparisonAtEachRoundTrip() throws Exception {
         assertThat(run("slow", "--loads=1", "--rtt=1,20")).isZero();
 

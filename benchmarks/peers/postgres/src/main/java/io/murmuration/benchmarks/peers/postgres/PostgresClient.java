@@ -9,12 +9,14 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Map;
+import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Debits accounts on the primary, with a thread for each connection. Thread-safe. */
 final class PostgresClient implements PeerClient {
@@ -36,13 +38,23 @@ final class PostgresClient implements PeerClient {
 
     private final String url;
     private final String password;
-    private final ExecutorService threads;
-    private final Map<Thread, Connection> connections = new ConcurrentHashMap<>();
+    private final ThreadPoolExecutor threads;
+
+    /** A stack, so that a smaller pool keeps using the same few. */
+    private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
 
     PostgresClient(String url, String password, int poolSize) {
         this.url = url;
         this.password = password;
-        this.threads = Executors.newFixedThreadPool(poolSize);
+        this.threads = new ThreadPoolExecutor(poolSize, poolSize, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+    }
+
+    @Override
+    public void resizePool(int size) {
+        // The core size may never exceed the maximum.
+        threads.setMaximumPoolSize(Integer.MAX_VALUE);
+        threads.setCorePoolSize(size);
+        threads.setMaximumPoolSize(size);
     }
 
     @Override
@@ -72,7 +84,8 @@ final class PostgresClient implements PeerClient {
     private CompletableFuture<Long> query(String sql, Object... values) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    try (PreparedStatement statement = connection().prepareStatement(sql)) {
+                    Connection connection = Objects.requireNonNullElseGet(idle.poll(), this::connect);
+                    try (PreparedStatement statement = connection.prepareStatement(sql)) {
                         for (int at = 0; at < values.length; at++) {
                             statement.setObject(at + 1, values[at]);
                         }
@@ -84,30 +97,30 @@ final class PostgresClient implements PeerClient {
                         }
                     } catch (SQLException e) {
                         throw new CompletionException(e);
+                    } finally {
+                        idle.push(connection);
                     }
                 },
                 threads);
     }
 
-    private Connection connection() throws SQLException {
-        Connection own = connections.get(Thread.currentThread());
-        return own == null ? connect() : own;
-    }
-
-    private synchronized Connection connect() throws SQLException {
-        Connection connection = DriverManager.getConnection(url, "benchmark", password);
-        connections.put(Thread.currentThread(), connection);
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(TABLES);
+    private synchronized Connection connect() {
+        try {
+            Connection connection = DriverManager.getConnection(url, "benchmark", password);
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(TABLES);
+            }
+            return connection;
+        } catch (SQLException e) {
+            throw new CompletionException(e);
         }
-        return connection;
     }
 
     @Override
     public void close() throws IOException {
         threads.shutdownNow();
         try {
-            for (Connection connection : connections.values()) {
+            for (Connection connection : idle) {
                 connection.close();
             }
         } catch (SQLException e) {
