@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A member or the client of {@link EntityBenchmark}. It handles one request at a time. */
 public final class EntityNode {
     /** With its counter and the names of its components, an entity then has about 200 encoded bytes. */
-    static final int VALUE_BYTES = 184;
+    public static final int VALUE_BYTES = 184;
 
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final int KEY_BASE = 1_000_000_000;

@@ -1,4 +1,4 @@
-/** Benchmarks of entities, rows, the event feed and imports. */
+/** Benchmarks of entities in separate processes: their memory, restarts and waiters, and etcd beside them. */
 @NullMarked
 package io.murmuration.benchmarks.entities;
 

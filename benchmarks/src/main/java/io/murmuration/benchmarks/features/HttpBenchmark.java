@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.Group;
 import io.murmuration.GroupClient;
 import io.murmuration.benchmarks.measure.CpuTimes;
+import io.murmuration.benchmarks.measure.HttpLoad;
 import io.murmuration.benchmarks.measure.Pairs;
 import io.murmuration.benchmarks.measure.Pairs.Sample;
 import io.murmuration.bootstrap.MurmurationNode;
@@ -140,8 +141,7 @@ final class HttpBenchmark implements Callable<Integer> {
     }
 
     private static String restock(String headers) {
-        return "POST /restock" + HEAD + headers + "Content-Type: application/json\r\nContent-Length: " + BODY.length()
-                + "\r\n\r\n" + BODY;
+        return HttpLoad.post("/restock", headers, BODY);
     }
 
     private static Sample window(HttpLoad load, Supplier<String> requests) throws IOException {

@@ -32,6 +32,11 @@ public final class Traffic extends RemoteInstrument {
         return TOGETHER.sum() + " " + GROUPS.sum() + " " + OTHERS.sum() + " " + BYTES.sum();
     }
 
+    /** Returns the number of all messages so far. */
+    public static long messages() {
+        return TOGETHER.sum() + GROUPS.sum() + OTHERS.sum();
+    }
+
     @Override
     public byte identifier() {
         return IDENTIFIER;

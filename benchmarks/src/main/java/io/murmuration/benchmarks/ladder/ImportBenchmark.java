@@ -1,17 +1,18 @@
-package io.murmuration.benchmarks.entities;
+package io.murmuration.benchmarks.ladder;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmuration.benchmarks.ClusterOptions;
-import io.murmuration.benchmarks.CounterCluster;
+import io.murmuration.benchmarks.entities.EntityNode;
 import io.murmuration.benchmarks.measure.Checks;
-import io.murmuration.testkit.jvm.JvmCluster;
+import io.murmuration.benchmarks.measure.Quartiles;
 import io.murmuration.tool.MurmurationCommand;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -55,29 +56,26 @@ final class ImportBenchmark implements Callable<Integer> {
         }
         double large = importSeconds(rows);
         double small = importSeconds(rows / 10);
-        double[] rates = new double[repeat];
-        try (JvmCluster scratch = JvmCluster.create();
-                CounterCluster cluster = RowsBenchmark.startOnDisk(options, scratch, FeedNode.class)) {
-            cluster.run(() -> {
-                FeedBenchmark.answer(cluster.node("n1"), "lead silent 0");
-                FeedBenchmark.write(cluster, "silent", WINDOW_MILLIS + 1_000 * warmUp);
-                for (int round = 0; round < repeat; round++) {
-                    rates[round] = FeedBenchmark.write(cluster, "silent", WINDOW_MILLIS)
-                            .perSecond();
-                }
-            });
-        }
+        Ladder.run(options, List.of(Builds.OWN), repeat, WINDOW_MILLIS, ladder -> {
+            ladder.start(Service.single("disk", 100_000));
+            ladder.warmUp("deposit 256", warmUp);
+            print(large, small, ladder.measure("deposit 256").get(0).total().perSecond());
+            ladder.stop();
+        });
+        return 0;
+    }
+
+    private void print(double large, double small, double commandsPerSecond) {
         System.out.printf(
                 Locale.ROOT,
                 "Import: %,.0f rows/s, commands: %,.0f/s, ratio %.1f%n%,d rows: %.1f s, a tenth: %.1f s, ratio %.1f%n",
                 rows / large,
-                median(rates),
-                rows / large / median(rates),
+                commandsPerSecond,
+                rows / large / commandsPerSecond,
                 rows,
                 large,
                 small,
                 large / small);
-        return 0;
     }
 
     /** Includes the start of the JVM. */
@@ -87,9 +85,9 @@ final class ImportBenchmark implements Callable<Integer> {
         double[] seconds = new double[repeat];
         try {
             try (Writer out = Files.newBufferedWriter(csv)) {
-                out.write("key,text\n");
+                out.write("key,balance,note\n");
                 for (int row = 0; row < count; row++) {
-                    out.write("k" + Integer.toHexString(row * 0x9E3779B1) + ",\""
+                    out.write("k" + Integer.toHexString(row * 0x9E3779B1) + ",1,\""
                             + EntityNode.randomText(EntityNode.VALUE_BYTES).replace("\"", "\"\"") + "\"\n");
                 }
             }
@@ -106,7 +104,7 @@ final class ImportBenchmark implements Callable<Integer> {
                                 "import",
                                 csv.toString(),
                                 "--out=" + backup,
-                                "--definition=" + FeedNode.class.getName() + ".silent")
+                                "--definition=" + Service.class.getName() + ".imported")
                         .redirectErrorStream(true)
                         .start();
                 String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
@@ -117,10 +115,6 @@ final class ImportBenchmark implements Callable<Integer> {
         } finally {
             Files.delete(csv);
         }
-        return median(seconds);
-    }
-
-    private static double median(double[] values) {
-        return Arrays.stream(values).sorted().toArray()[values.length / 2];
+        return Quartiles.of(Arrays.stream(seconds)).median();
     }
 }

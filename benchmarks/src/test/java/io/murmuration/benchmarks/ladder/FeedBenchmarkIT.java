@@ -1,4 +1,4 @@
-package io.murmuration.benchmarks.entities;
+package io.murmuration.benchmarks.ladder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
