@@ -26,9 +26,16 @@ final class RowMutants {
                         .caughtBy("MANAGED_STATE", "TABLE_INTACT", "KEY_ONCE", "SAME_STATE", "LOGGED_RESULT")
                         .from(3),
                 Mutant.of("expired key row still counts", SOURCE, "a new command is taken for a retry")
-                        .patch(KEYS, " && key.elapsedMillis() >= retainedSinceMillis", "")
+                        .patch(KEYS, " && usedMillis >= retainedSinceMillis", "")
                         .withEntities("LOSS")
                         .caughtBy("MANAGED_STATE"),
+                Mutant.of("key row rewritten after its scan", SOURCE, "a retry is applied twice")
+                        .patch(KEYS, "oldest.rewritten(new Row(row.key(), value));", "")
+                        .caughtByUnitTest(KEY_READS + "aKeyThatIsUsedAgainBeforeItsRowsAreDeletedOutlivesThem"),
+                Mutant.of("scanned key rows confused", SOURCE, "expiry deletes another key")
+                        .patch("core/apply/rows/OldestKeys.java", "? ahead.get(index)", "? ahead.get(ahead.size() - 1)")
+                        .withEntities("CRASH")
+                        .caughtBy("MANAGED_STATE", "TABLE_INTACT", "KEY_ONCE", "SAME_STATE", "LOGGED_RESULT"),
                 Mutant.of("key rows dropped despite refusal", SOURCE, "a retry is applied twice")
                         .patch("core/apply/leader/SpeculativeState.java", "keyBytesMax > 0", "keyBytesMax < 0")
                         .withEntities("LOSS")

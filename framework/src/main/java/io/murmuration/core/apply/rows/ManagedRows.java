@@ -81,12 +81,20 @@ public final class ManagedRows {
         replace(row, Row.DELETED);
     }
 
+    /** Deletes a row whose value has this length. */
+    void delete(byte[] key, int length) {
+        write(new RowTable.Edit(key, length, Row.DELETED));
+    }
+
     void replace(Row row, byte[] value) {
+        write(new RowTable.Edit(row.key(), row.value().length, value));
+    }
+
+    private void write(RowTable.Edit edit) {
         if (!hasMarkers) {
             hasMarkers = true;
             addMarkers();
         }
-        RowTable.Edit edit = new RowTable.Edit(row.key(), row.value().length, value);
         writtenBytes += edit.bytes();
         store.apply(edit, index);
     }
@@ -113,6 +121,11 @@ public final class ManagedRows {
             }
             return null;
         }
+    }
+
+    /** Visits the rows from one key up to another, until the visitor returns false. */
+    void scanRange(byte[] from, byte[] until, Predicate<Row> continues) {
+        store.table().scan(from, until, false, cell -> continues.test(new Row(cell.key(), cell.stored())));
     }
 
     /** Returns the row with a prefix that follows a key, which must exist. */

@@ -25,6 +25,7 @@ public final class RowKeys implements IdempotencyKeys {
     private static final int EVICTED_BYTES_PER_ENTRY = 4 << 10;
 
     private final ManagedRows rows;
+    private final OldestKeys oldest;
     private Retention retention;
 
     // See RowCounters.OfKeys.
@@ -44,6 +45,7 @@ public final class RowKeys implements IdempotencyKeys {
 
     public RowKeys(ManagedRows rows, Retention retention, RowCounters.OfKeys counters) {
         this.rows = rows;
+        this.oldest = new OldestKeys(rows);
         this.retention = retention;
         first = counters.first();
         end = counters.end();
@@ -63,8 +65,8 @@ public final class RowKeys implements IdempotencyKeys {
         retainedSinceMillis = Math.max(retainedSinceMillis, elapsedMillis - retention.millis());
     }
 
-    private boolean isRetained(long position, ManagedState.Key key) {
-        return position >= retainedFrom && key.elapsedMillis() >= retainedSinceMillis;
+    private boolean isRetained(long position, long usedMillis) {
+        return position >= retainedFrom && usedMillis >= retainedSinceMillis;
     }
 
     private Row rowAt(long position) {
@@ -117,7 +119,7 @@ public final class RowKeys implements IdempotencyKeys {
         }
         long position = new RowInput(named.value()).number();
         ManagedState.Key key = RowFormat.key(rowAt(position).value());
-        return isRetained(position, key) ? key : null;
+        return isRetained(position, key.elapsedMillis()) ? key : null;
     }
 
     /** Takes over a key from the heap. They must come oldest first. */
@@ -157,7 +159,9 @@ public final class RowKeys implements IdempotencyKeys {
         ManagedState.Key key = RowFormat.key(row.value());
         replyBytes -= IdempotencyKeys.sizeOf(key.reply());
         boolean superseded = supersedes || RowFormat.isSuperseded(row.value());
-        rows.replace(row, RowFormat.ofKey(RowFormat.owner(row.value()), IdempotencyKeys.withoutReply(key), superseded));
+        byte[] value = RowFormat.ofKey(RowFormat.owner(row.value()), IdempotencyKeys.withoutReply(key), superseded);
+        rows.replace(row, value);
+        oldest.rewritten(new Row(row.key(), value));
         return key;
     }
 
@@ -173,19 +177,19 @@ public final class RowKeys implements IdempotencyKeys {
             if (first >= retainedFrom && oldestMillis >= retainedSinceMillis) {
                 return;
             }
-            Row row = rowAt(first);
-            ManagedState.Key key = RowFormat.key(row.value());
+            OldestKeys.Stored key = oldest.at(first);
             oldestMillis = key.elapsedMillis();
-            if (isRetained(first, key)) {
+            if (isRetained(first, key.elapsedMillis())) {
                 return;
             }
-            rows.delete(row);
-            if (!RowFormat.isSuperseded(row.value())) {
+            rows.delete(RowKind.KEY.key(first), key.length());
+            if (!key.superseded()) {
                 rows.delete(new Row(nameOf(key.key()), valueOf(first)));
             }
-            first += IdempotencyKeys.sizeOf(key.key());
-            replyBytes -= IdempotencyKeys.sizeOf(key.reply());
+            first = key.next();
+            replyBytes -= key.replyBytes();
             count--;
+            oldest.advance(first, end);
         }
     }
 
@@ -230,11 +234,11 @@ public final class RowKeys implements IdempotencyKeys {
     public long expiredBytes() {
         long position = first;
         for (int left = 2 * DELETIONS_PER_ENTRY; left > 0 && position < end; left--) {
-            ManagedState.Key key = RowFormat.key(rowAt(position).value());
-            if (isRetained(position, key)) {
+            OldestKeys.Stored key = oldest.at(position);
+            if (isRetained(position, key.elapsedMillis())) {
                 break;
             }
-            position += IdempotencyKeys.sizeOf(key.key());
+            position = key.next();
         }
         return Math.max(0, position - Math.max(first, retainedFrom));
     }
@@ -249,7 +253,7 @@ public final class RowKeys implements IdempotencyKeys {
         List<ManagedState.Key> all = new ArrayList<>();
         rows.scan(RowKind.KEY.key(), RowKind.KEY.key(), row -> {
             ManagedState.Key key = RowFormat.key(row.value());
-            return !isRetained(RowKind.numberIn(row.key(), 1), key) || all.add(key);
+            return !isRetained(RowKind.numberIn(row.key(), 1), key.elapsedMillis()) || all.add(key);
         });
         return all;
     }

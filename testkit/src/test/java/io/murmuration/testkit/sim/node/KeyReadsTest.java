@@ -95,6 +95,23 @@ final class KeyReadsTest {
     }
 
     @Test
+    void sixtyFourKeysExpireWithOneScan() {
+        for (int n = 0; n < 3 * KEY_MILLIS; n++) {
+            if (n == 2 * KEY_MILLIS) {
+                leaderReads.clear();
+                followerReads.clear();
+            }
+            leader.pass(1);
+            ask("k" + n);
+        }
+
+        assertThat(followerReads).containsOnly("range").hasSize(KEY_MILLIS / 64);
+        assertThat(leaderReads).as("with its dry runs").hasSize(KEY_MILLIS + 2 * KEY_MILLIS / 64);
+        assertThat(follower.view().keys()).isEqualTo(KEY_MILLIS + 1);
+        assertApplied(3 * KEY_MILLIS);
+    }
+
+    @Test
     void theNextLeaderRecognizesARetry() {
         ask("a", "'a'");
         leader.restart(folds);
