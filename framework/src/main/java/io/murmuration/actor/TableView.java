@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  *
  * @param encodedBytes the size of the keys and entities in a backup
  * @param diskBytes the size of the table's files as of the last snapshot
- * @param unwrittenBytes the heap that changes take until a snapshot writes them
+ * @param unwrittenBytes the heap that changes take until they are written
  * @param full whether those changes, or those of all tables of the node, have reached their limit
  * @param cache the cache that all tables of the node share
  * @param unreadable the finding about entities that this release cannot decode or that are corrupt, or empty

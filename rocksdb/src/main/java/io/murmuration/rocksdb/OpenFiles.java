@@ -39,6 +39,10 @@ final class OpenFiles {
         return shareOf(shares.size() + 1);
     }
 
+    synchronized int databases() {
+        return shares.size();
+    }
+
     /** A power of two, so that it rarely changes. */
     private int shareOf(int databases) {
         return Math.max(SHARE_MIN, Math.min(SHARE_MAX, Integer.highestOneBit(total / databases)));

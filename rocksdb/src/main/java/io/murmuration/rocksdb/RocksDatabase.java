@@ -7,6 +7,7 @@ import io.murmuration.core.model.table.TableFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -32,6 +33,9 @@ final class RocksDatabase implements TableEngine.Database {
 
     private static final long STALL_NANOS = 1_000_000;
 
+    /** RocksDB checks the size of a write buffer only between batches. */
+    private static final int BATCH_BYTES = 1 << 20;
+
     /** Which compactions a database was opened with. */
     enum Compactions {
         NONE,
@@ -42,6 +46,7 @@ final class RocksDatabase implements TableEngine.Database {
     private final RocksDB db;
     private final TableVolume volume;
     private final OpenFiles files;
+    private final WriteBuffers buffers;
     private final ManualCompaction compaction;
     private final Sweeper sweeper;
     private final RecoveryVeto veto;
@@ -51,6 +56,8 @@ final class RocksDatabase implements TableEngine.Database {
     private final EmptyRanges empty = new EmptyRanges();
     private final LevelSizing levels = new LevelSizing();
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+    private final WriteOptions undelayed =
+            new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
 
     /** A scan of the whole table must not evict the entities that are in use. */
     private final ReadOptions scanning = new ReadOptions().setFillCache(false);
@@ -59,6 +66,7 @@ final class RocksDatabase implements TableEngine.Database {
     RocksDatabase(
             RocksDB db,
             OpenFiles files,
+            WriteBuffers buffers,
             long slowStepNanos,
             TableVolume volume,
             Compactions compactions,
@@ -69,6 +77,7 @@ final class RocksDatabase implements TableEngine.Database {
         this.compacts = compactions != Compactions.NONE;
         this.intact = intact;
         this.files = files;
+        this.buffers = buffers;
         this.slowStepNanos = slowStepNanos;
         this.db = db;
         this.compaction = new ManualCompaction(db, volume);
@@ -140,22 +149,65 @@ final class RocksDatabase implements TableEngine.Database {
 
     @Override
     public void write(List<Row> rows) {
-        empty.beginWrite(rows);
-        try (WriteBatch batch = new WriteBatch()) {
-            for (Row row : rows) {
-                if (row.isDeleted()) {
-                    batch.delete(row.key());
-                } else {
-                    batch.put(row.key(), row.value());
-                }
-            }
-            apply(batch);
-            levels.written(batch.getDataSize());
+        try {
+            write(rows, true);
         } catch (RocksDBException e) {
             throw writeFailure(e);
+        }
+    }
+
+    @Override
+    public boolean hasBufferRoom() {
+        return sweeper.isAutomatic() && buffers.haveRoom(volume);
+    }
+
+    @Override
+    public boolean tryWrite(List<Row> rows) {
+        try {
+            write(rows, false);
+            return true;
+        } catch (RocksDBException e) {
+            if (isStall(e)) {
+                return false;
+            }
+            throw writeFailure(e);
+        }
+    }
+
+    private void write(List<Row> rows, boolean waits) throws RocksDBException {
+        empty.beginWrite(rows);
+        try {
+            for (Iterator<Row> rest = rows.iterator(); rest.hasNext(); ) {
+                try (WriteBatch batch = new WriteBatch()) {
+                    fill(batch, rest);
+                    if (waits) {
+                        apply(batch);
+                    } else {
+                        db.write(undelayed, batch);
+                    }
+                    levels.written(batch.getDataSize());
+                }
+            }
         } finally {
             empty.endWrite();
         }
+    }
+
+    private static void fill(WriteBatch batch, Iterator<Row> rows) throws RocksDBException {
+        for (long bytes = 0; bytes < BATCH_BYTES && rows.hasNext(); ) {
+            Row row = rows.next();
+            bytes += row.key().length + row.value().length;
+            if (row.isDeleted()) {
+                batch.delete(row.key());
+            } else {
+                batch.put(row.key(), row.value());
+            }
+        }
+    }
+
+    private static boolean isStall(RocksDBException cause) {
+        Status status = cause.getStatus();
+        return status != null && status.getCode() == Status.Code.Incomplete;
     }
 
     /** Once a compaction has failed, RocksDB refuses a write that it would otherwise delay until a flush has ended. */
@@ -165,11 +217,7 @@ final class RocksDatabase implements TableEngine.Database {
                 db.write(unlogged, batch);
                 return;
             } catch (RocksDBException e) {
-                Status status = e.getStatus();
-                if (status == null
-                        || status.getCode() != Status.Code.Incomplete
-                        || !veto.wasUsed()
-                        || compaction.isCancelled()) {
+                if (!isStall(e) || !veto.wasUsed() || compaction.isCancelled()) {
                     throw e;
                 }
                 LockSupport.parkNanos(STALL_NANOS);
@@ -302,6 +350,7 @@ final class RocksDatabase implements TableEngine.Database {
         db.close();
         veto.close();
         unlogged.close();
+        undelayed.close();
         scanning.close();
     }
 }

@@ -31,7 +31,6 @@ import org.rocksdb.Statistics;
 import org.rocksdb.StatsLevel;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.TickerType;
-import org.rocksdb.WriteBufferManager;
 
 /**
  * Opens one RocksDB database for each table. Their write buffers, indices and filters are all charged to one cache, so
@@ -58,7 +57,7 @@ public final class RocksDbEngine implements TableEngine {
     private final Function<Path, File> volumes;
     private final long slowStepNanos;
     private final LRUCache cache;
-    private final WriteBufferManager writeBuffers;
+    private final WriteBuffers writeBuffers;
     private final BloomFilter filter;
     private final TablePropertiesCollectorFactory deletions;
     private final Statistics statistics;
@@ -100,17 +99,17 @@ public final class RocksDbEngine implements TableEngine {
         // A write buffer is charged in pieces of 256 KiB, one of which would fill a part of a small cache.
         int partBits = memoryBytes < 64 * MIB ? 0 : 3;
         cache = new LRUCache(memoryBytes, partBits, false, INDEX_SHARE);
-        writeBuffers = new WriteBufferManager(memoryBytes / 2, cache);
+        writeBuffers = new WriteBuffers(cache, memoryBytes);
         filter = new BloomFilter(FILTER_BITS_PER_KEY);
         deletions = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                 2 * DELETIONS_MAX, DELETIONS_MAX, 0);
         statistics = new Statistics();
         statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
-        creating = options(memoryBytes).setCreateIfMissing(true).setErrorIfExists(true);
-        opening = options(memoryBytes);
+        creating = options().setCreateIfMissing(true).setErrorIfExists(true);
+        opening = options();
     }
 
-    private Options options(long memoryBytes) {
+    private Options options() {
         Options options = new Options()
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setBlockCache(cache)
@@ -123,9 +122,6 @@ public final class RocksDbEngine implements TableEngine {
                         .setPinL0FilterAndIndexBlocksInCache(true)
                         .setCacheIndexAndFilterBlocks(true)
                         .setCacheIndexAndFilterBlocksWithHighPriority(true))
-                .setWriteBufferManager(writeBuffers)
-                // A full buffer stays until it is flushed, even above the limit, and eight tables can write at once.
-                .setWriteBufferSize(Math.min(64 * MIB, memoryBytes / 8))
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 // Every snapshot adds a small file. Merging more of them at once rewrites the rest less often.
                 .setLevel0FileNumCompactionTrigger(Sweeper.UNMERGED_FILES_MAX)
@@ -146,7 +142,7 @@ public final class RocksDbEngine implements TableEngine {
                 .setMaxLogFileSize(MIB)
                 .setKeepLogFileNum(2);
         options.setTablePropertiesCollectorFactory(List.of(deletions));
-        return options;
+        return writeBuffers.configure(options);
     }
 
     @Override
@@ -175,6 +171,7 @@ public final class RocksDbEngine implements TableEngine {
                     : new RocksDatabase(
                             RocksDB.openReadOnly(opening, directory.toString()),
                             files,
+                            writeBuffers,
                             slowStepNanos,
                             new TableVolume(volumes.apply(directory)),
                             Compactions.NONE,
@@ -195,18 +192,20 @@ public final class RocksDbEngine implements TableEngine {
         try (Options own = new Options(common)
                 .setListeners(List.of(veto))
                 .setMaxOpenFiles(files.nextShare())
+                .setMemtablePrefixBloomSizeRatio(writeBuffers.filterRatio(files.databases() + 1))
                 .setTargetFileSizeBase(volume.stepBytes() / 4)
                 .setMaxCompactionBytes(volume.stepBytes())
                 .setDisableAutoCompactions(compactions != Compactions.AUTOMATIC)) {
             RocksDB database = RocksDB.open(own, directory.toString());
             files.add(database, own.maxOpenFiles());
-            return new RocksDatabase(database, files, slowStepNanos, volume, compactions, veto, intact -> {
-                if (!intact) {
-                    corrupt.add(group);
-                } else if (fresh) {
-                    corrupt.remove(group);
-                }
-            });
+            return new RocksDatabase(
+                    database, files, writeBuffers, slowStepNanos, volume, compactions, veto, intact -> {
+                        if (!intact) {
+                            corrupt.add(group);
+                        } else if (fresh) {
+                            corrupt.remove(group);
+                        }
+                    });
         } catch (RocksDBException e) {
             veto.close();
             throw e;

@@ -49,6 +49,10 @@ final class Sweeper {
         return !automatic;
     }
 
+    boolean isAutomatic() {
+        return automatic;
+    }
+
     void begin() {
         until = db.getLatestSequenceNumber();
     }

@@ -80,7 +80,7 @@ enum Metric {
     ENTITIES("Entities in the replica's entity store."),
     ENTITY_BYTES("Size of the encoded entities, with their timers, effects and idempotency keys."),
     ENTITY_DISK_BYTES("Size of the entity store's files at the last snapshot; 0 for a store in the heap."),
-    ENTITY_UNWRITTEN_BYTES("Heap that changed entities take until a snapshot writes them to the entity store on disk."),
+    ENTITY_UNWRITTEN_BYTES("Heap that changed entities take until they are written to the entity store on disk."),
     INDEX_BUILD_ROWS("Rows that an index has covered so far, while it is being built."),
     FEED_EVENTS("Events that the replica retains."),
     FEED_BYTES("Size of the retained events."),

@@ -91,6 +91,10 @@ public final class ChangesBudget {
             return account.takeRecall();
         }
 
+        void spilled(long changesBytes) {
+            account.spilled(changesBytes);
+        }
+
         int replicaCount() {
             return Math.max(1, replicas.get());
         }

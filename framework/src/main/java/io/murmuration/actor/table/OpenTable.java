@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -28,7 +29,7 @@ final class OpenTable implements TableFiles.Table {
     private final Runnable closer = this::close;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final Set<RowCursor> cursors = ConcurrentHashMap.newKeySet();
-    private final Object writing = new Object();
+    private final Lock writing = new ReentrantLock();
     private boolean closed;
 
     /** The checkpoint that has the same rows, or null. Guarded by {@link #writing}. */
@@ -131,14 +132,40 @@ final class OpenTable implements TableFiles.Table {
 
     @Override
     public void write(List<Row> rows) {
-        synchronized (writing) {
-            checkpoint = null;
-        }
+        setCheckpoint(null);
         whileOpen(() -> {
             database.write(rows);
             reclaimer.wrote(rows);
             return true;
         });
+    }
+
+    @Override
+    public boolean tryWrite(List<Row> rows) {
+        if (!whileOpen(database::hasBufferRoom) || !writing.tryLock()) {
+            return false;
+        }
+        try {
+            checkpoint = null;
+        } finally {
+            writing.unlock();
+        }
+        reclaimer.wrote(rows);
+        return whileOpen(() -> database.tryWrite(rows));
+    }
+
+    private void setCheckpoint(@Nullable String name) {
+        writing.lock();
+        try {
+            checkpoint = name;
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    @Override
+    public boolean isReclaiming() {
+        return reclaimer.isReclaiming();
     }
 
     @Override
@@ -156,9 +183,7 @@ final class OpenTable implements TableFiles.Table {
     @Override
     public String checkpoint() {
         String name = use(directory::checkpoint);
-        synchronized (writing) {
-            checkpoint = name;
-        }
+        setCheckpoint(name);
         return name;
     }
 
@@ -185,9 +210,12 @@ final class OpenTable implements TableFiles.Table {
     boolean renewCheckpoint() {
         // In the order in which the directory takes these locks when it closes this table.
         synchronized (directory) {
-            synchronized (writing) {
+            writing.lock();
+            try {
                 String name = checkpoint;
                 return name != null && use(open -> directory.renew(open, name));
+            } finally {
+                writing.unlock();
             }
         }
     }

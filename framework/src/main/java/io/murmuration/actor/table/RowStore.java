@@ -23,6 +23,9 @@ public interface RowStore extends AutoCloseable {
     /** Adds, replaces and deletes rows, which are in ascending order. */
     void write(List<Row> rows);
 
+    /** Like {@link #write}, if that needs no wait and no scarce space. After false, any of the rows may be written. */
+    boolean tryWrite(List<Row> rows);
+
     /**
      * Rewrites its files without deleted and overwritten rows, while other threads read and write.
      *

@@ -22,7 +22,7 @@ final class ShareLending {
         this.writes = new RecentWrites(budgetBytes);
     }
 
-    /** One replica's part. Only its Machine calls {@link #holds}. */
+    /** One replica's part. Only its Machine calls {@link #holds} and {@link #spilled}. */
     final class Account {
         private final RecentWrites.Writer writer = writes.new Writer();
         private final Runnable wake;
@@ -63,6 +63,11 @@ final class ShareLending {
                 grownBytes = 0;
                 borrow(this).forEach(Runnable::run);
             }
+        }
+
+        /** These changes have left the heap, but still count as recent writes. */
+        void spilled(long changes) {
+            unwrittenBytes -= changes;
         }
 
         boolean takeRecall() {

@@ -10,6 +10,9 @@ final class SnapshotRoom {
     /** For the manifests and options of a database and its checkpoint. */
     private static final long METADATA_BYTES = 256 << 10;
 
+    /** Assumed for the rows in the write buffer, which cannot be read apart from the others. */
+    private static final int COMPRESSION_RATIO = 4;
+
     private SnapshotRoom() {}
 
     /** Waits for compaction if that helps, and throws {@link Codec.CodecException} if the snapshot must not begin. */
@@ -25,7 +28,7 @@ final class SnapshotRoom {
                             + " delays compaction",
                     null);
         }
-        long room = files.freeBytes() - METADATA_BYTES;
+        long room = files.freeBytes() - METADATA_BYTES - disk.spilledBytes() / COMPRESSION_RATIO;
         if (canWait && room < table.changesBytes() && room < compressedBytes(table, disk.writtenIndex())) {
             throw noSpace();
         }

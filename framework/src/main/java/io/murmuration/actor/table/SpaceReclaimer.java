@@ -40,6 +40,7 @@ final class SpaceReclaimer {
 
     private volatile long rowBytes;
     private volatile DiskLevel disk = DiskLevel.AMPLE;
+    private volatile boolean sweeping;
 
     /** Whether an earlier run may have left dead rows. Only the engine's thread changes it. */
     private boolean unmeasured;
@@ -63,6 +64,10 @@ final class SpaceReclaimer {
         for (Row row : rows) {
             accumulatedBytes += Row.size(row.key(), row.value());
         }
+    }
+
+    synchronized boolean isReclaiming() {
+        return disk != DiskLevel.AMPLE || sweeping || Backing.hasShrunk(peakBytes, rowBytes, disk);
     }
 
     /** See {@link TableFiles.Table#makeRoom}. The log's limit passes the delay on to the leader and its callers. */
@@ -134,6 +139,9 @@ final class SpaceReclaimer {
             database.beginSweep();
         }
         Sweep next = database.sweep(rowBytes);
+        if (next == Sweep.DONE) {
+            sweeping = false;
+        }
         // Only between sweeps, because each begins at the first key.
         if (next != Sweep.MORE && scarce && takeOverwrites()) {
             database.beginSweep();
@@ -151,6 +159,7 @@ final class SpaceReclaimer {
     private synchronized boolean takeShrinkage(long earlierBytes) {
         boolean shrunk = Backing.hasShrunk(Math.max(peakBytes, earlierBytes), rowBytes, disk);
         peakBytes = shrunk ? rowBytes : peakBytes;
+        sweeping |= shrunk;
         return shrunk;
     }
 }

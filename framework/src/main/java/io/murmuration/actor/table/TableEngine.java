@@ -17,6 +17,9 @@ public interface TableEngine extends AutoCloseable {
          */
         void checkpoint(Path directory);
 
+        /** Whether memory and disk have room for writes that the engine may keep, or flush at any time. */
+        boolean hasBufferRoom();
+
         /** Makes {@link #compact} fail soon, now and from now on. */
         void cancelCompaction();
 

@@ -10,6 +10,7 @@ import io.murmuration.core.model.table.TableFailed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,12 +26,16 @@ final class WorkingTable implements Backing {
     private static final int BATCH_BYTES = 1 << 20;
     private static final int IDLE_BATCH_BYTES = 16 << 10;
 
+    /** What a row takes in the engine's write buffer besides its key and value. */
+    private static final int BUFFERED_ROW_BYTES = 32;
+
     private final TableFiles files;
     private final TableDamage damage;
     private final ChangesBudget.Share budget;
     private final long keyBytesOfNode;
     private final Consumer<WorkingTable> earlierCloser;
     private final List<Row> batch = new ArrayList<>();
+    private final RewriteSample rewrites = new RewriteSample();
     private int batchBytes;
     private boolean closed;
 
@@ -40,6 +45,7 @@ final class WorkingTable implements Backing {
     private volatile long writingIndex;
     private volatile long writtenIndex;
     private volatile long writtenRowBytes;
+    private final AtomicLong spilledBytes = new AtomicLong();
     private volatile boolean imported;
     private volatile long diskBytes;
     private volatile @Nullable TableFailed failure;
@@ -98,6 +104,45 @@ final class WorkingTable implements Backing {
         });
         holds(changed.rowBytes());
         writtenIndex = writingIndex;
+        if (changed.heapBytes() >= changesBytesMax()) {
+            // The rows in use may no longer fit into the heap.
+            rewrites.reset();
+        }
+    }
+
+    @Override
+    public boolean spill(RowTable changed) {
+        TableFiles.Table open = table;
+        if (open == null || rewrites.isHot() || damage.exists() || open.isReclaiming()) {
+            return false;
+        }
+        requireIntact();
+        List<Row> rows = new ArrayList<>();
+        changed.changesAfter(writtenIndex, rows::add);
+        writingIndex = Math.max(writingIndex, changed.index());
+        if (!watched(() -> open.tryWrite(rows))) {
+            return false;
+        }
+        long bytes = 0;
+        for (Row row : rows) {
+            bytes += BUFFERED_ROW_BYTES + row.key().length + row.value().length;
+        }
+        spilledBytes.addAndGet(bytes);
+        writtenIndex = writingIndex;
+        rewrites.spilled(rows, changesBytesMax());
+        budget.spilled(changed.changesBytes());
+        return true;
+    }
+
+    @Override
+    public long spilledBytes() {
+        return spilledBytes.get();
+    }
+
+    @Override
+    public boolean isReclaiming() {
+        TableFiles.Table open = table;
+        return open != null && open.isReclaiming();
     }
 
     /** Records the size of the rows that have been opened, imported or written. */
@@ -133,6 +178,7 @@ final class WorkingTable implements Backing {
             TableFiles.Table written = writeBatch();
             String name = written.checkpoint();
             imported = false;
+            spilledBytes.set(0);
             diskBytes = written.diskBytes();
             return name;
         });

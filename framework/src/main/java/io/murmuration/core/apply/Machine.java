@@ -50,6 +50,7 @@ public final class Machine<S> {
     private final long hashEvery;
     private final AppliedState<S> appliedState;
     private final SnapshotTrigger trigger;
+    private final SpillPolicy spills;
     private final DivergenceDetector divergence;
     private final ComparisonPoints points;
     private final Watches watches;
@@ -109,7 +110,9 @@ public final class Machine<S> {
         group = blueprint.group();
         hashEvery = blueprint.settings().hashEvery();
         appliedState = new AppliedState<>(blueprint, base, initial);
-        trigger = new SnapshotTrigger(blueprint.settings().snapshotBytes());
+        trigger = new SnapshotTrigger(
+                blueprint.settings().snapshotBytes(), group, blueprint.self().node());
+        spills = new SpillPolicy(trigger);
         divergence = new DivergenceDetector(blueprint);
         points = new ComparisonPoints(appliedState);
         reads = new PendingReads(appliedState);
@@ -254,7 +257,13 @@ public final class Machine<S> {
      * @return the effects to perform
      */
     public List<Effect> pulse() {
-        return List.of(new Effect.Alive(applied().index()));
+        List<Effect> alive = List.of(new Effect.Alive(applied().index()));
+        Backing disk = entitiesOnDisk();
+        if (disk == null) {
+            return alive;
+        }
+        spills.review(disk);
+        return takeIfDue(new ArrayList<>(alive));
     }
 
     /**
@@ -449,6 +458,18 @@ public final class Machine<S> {
         shrunkAt = applied().index();
         checkTable();
         return takeIfDue(new ArrayList<>(1));
+    }
+
+    private @Nullable Backing entitiesOnDisk() {
+        RowTable table = appliedState.table();
+        return table == null || appliedState.feedTable() != null ? null : table.backing();
+    }
+
+    /** A spill makes earlier tables unreadable, including one that another thread is copying for dry runs. */
+    private void spillChanges() {
+        if (!copying && entitiesOnDisk() != null && spills.spill(Objects.requireNonNull(appliedState.table()))) {
+            appliedState.trimTable();
+        }
     }
 
     /** No snapshot may be taken before a replay is checked, but a start discards rows that have no checkpoint. */
@@ -679,6 +700,7 @@ public final class Machine<S> {
             boolean answering = next.answering() && !appliedState.isUnchecked();
             try {
                 appliedState.fold(next.entry(), answering ? answers : null);
+                spillChanges();
                 writeUncheckedChanges();
                 writeEvents();
             } catch (FoldFailed | TableFailed | Diverged failure) {
@@ -753,7 +775,7 @@ public final class Machine<S> {
         if (appliedState.isUnchecked()) {
             return effects;
         }
-        if (hasState && trigger.begins(applied().index())) {
+        if (hasState && trigger.begins(applied().index(), entitiesOnDisk() != null)) {
             effects.add(new Effect.Take(snapshotImage()));
         }
         return effects;

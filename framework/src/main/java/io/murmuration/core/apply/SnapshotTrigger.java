@@ -1,5 +1,9 @@
 package io.murmuration.core.apply;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.UUID;
+
 /**
  * Decides when to take a snapshot: after enough bytes of log since the last one, or on request. At most one snapshot is
  * in progress at a time. Not thread-safe.
@@ -8,13 +12,27 @@ final class SnapshotTrigger {
     private static final long NONE = 0;
 
     private final long bytesMax;
+
+    /** Between a half and one. */
+    private final double stagger;
+
     private long bytes;
     private long running = NONE;
     private long held;
     private boolean wanted;
 
-    SnapshotTrigger(long bytesMax) {
+    SnapshotTrigger(long bytesMax, String group, String node) {
         this.bytesMax = bytesMax;
+        long hash = UUID.nameUUIDFromBytes((group + "/" + node).getBytes(UTF_8)).getLeastSignificantBits();
+        this.stagger = 1 - (hash & 1023) / 2048.0;
+    }
+
+    /**
+     * Lowers a limit by up to half, differently for each replica. The members of a group, and evenly loaded shards,
+     * would otherwise flush together. An offset would not do, because they would still compact in the same round.
+     */
+    long staggered(long limit) {
+        return (long) (stagger * limit);
     }
 
     void folded(int size) {
@@ -31,11 +49,12 @@ final class SnapshotTrigger {
     }
 
     /** Whether a snapshot is due at this index. If so, marks it as in progress. */
-    boolean begins(long applied) {
+    boolean begins(long applied, boolean staggers) {
         if (running != NONE) {
             return false;
         }
-        boolean due = applied > held && (wanted || bytes >= bytesMax);
+        long limit = staggers ? bytesMax / 2 + staggered(bytesMax / 2) : bytesMax;
+        boolean due = applied > held && (wanted || bytes >= limit);
         wanted = false;
         if (due) {
             running = applied;

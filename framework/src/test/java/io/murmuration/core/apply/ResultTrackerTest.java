@@ -132,6 +132,8 @@ class ResultTrackerTest {
                 0L,
                 "writtenIndex",
                 0L,
+                "spilledBytes",
+                0L,
                 "changesBytesMax",
                 1L,
                 "isImported",

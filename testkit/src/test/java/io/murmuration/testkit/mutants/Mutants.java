@@ -100,6 +100,7 @@ final class Mutants {
         all.addAll(EntityMutants.transfers());
         all.addAll(EntityMutants.resources());
         all.addAll(EntityMutants.memory());
+        all.addAll(SpillMutants.all());
         all.addAll(EntityMutants.reuse());
         all.addAll(MemoryMutants.all());
         all.addAll(DiskSpaceMutants.all());

@@ -39,7 +39,7 @@ public interface Backing {
     /** The index of the latest table whose changes are all written. */
     long writtenIndex();
 
-    /** The size of the live rows at that index. */
+    /** The size of the live rows at the last {@link #write}. */
     long writtenRowBytes();
 
     /** The heap that changes may take before a snapshot is due. */
@@ -52,6 +52,18 @@ public interface Backing {
 
     /** Writes the changes of a table that is based on these rows, on one thread at a time. That is not durable. */
     void write(RowTable changed);
+
+    /**
+     * Like {@link #write}, but only into the engine's write buffer. Returns false if that would wait for the disk, or
+     * if the changes are better kept in the heap. Earlier tables may be unreadable even then.
+     */
+    boolean spill(RowTable changed);
+
+    /** The memory that spills have taken in the write buffer since the last checkpoint. */
+    long spilledBytes();
+
+    /** Whether disk space is to be freed, which works only while the last checkpoint has all written rows. */
+    boolean isReclaiming();
 
     /** Rewrites the files without deleted and overwritten rows. The result tells whether the old files are gone. */
     BooleanSupplier compact();

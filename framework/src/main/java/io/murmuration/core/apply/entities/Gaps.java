@@ -6,8 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranges of a {@link RowTable} in which scans have found only deletions. Those stay in its tree for long, so without
- * this, each read of the head of a queue would pay for all that has left it. It never affects a result. Immutable.
+ * Ranges of a {@link RowTable} in which scans have found only deletions. Those stay in its tree or its write buffer for
+ * long, so each read of the head of a queue would pay for all that has left it. It never affects a result. Immutable.
  *
  * @param ends disjoint ranges: the first key after each, by its lowest key
  */
@@ -26,12 +26,17 @@ record Gaps(KeyTree<byte[]> ends, int bytes) {
     }
 
     KeyTree.@Nullable Node<byte[]> containing(byte[] key) {
+        return bytes == 0 ? null : justBelow(after(key));
+    }
+
+    /** The gap that begins before a key, and reaches at least up to it. */
+    KeyTree.@Nullable Node<byte[]> justBelow(byte[] key) {
         if (bytes == 0) {
             return null;
         }
-        var below = ends.between(new byte[0], after(key), true);
+        var below = ends.between(new byte[0], key, true);
         KeyTree.Node<byte[]> gap = below.hasNext() ? below.next() : null;
-        return gap != null && Arrays.compareUnsigned(key, gap.value()) < 0 ? gap : null;
+        return gap != null && Arrays.compareUnsigned(key, gap.value()) <= 0 ? gap : null;
     }
 
     /** Adds a range, and merges it with those that it overlaps. */

@@ -15,6 +15,7 @@ final class RangeCursor implements RowCursor {
     private final RowTable table;
     private final boolean descending;
     private @Nullable MergedCursor rows;
+    private boolean extendsGap;
 
     // The part of the range beyond the last row.
     private byte[] from;
@@ -25,7 +26,18 @@ final class RangeCursor implements RowCursor {
         this.from = from;
         this.until = until;
         this.descending = descending;
-        open(from, until);
+        // Deletions that have left the tree are not seen here, but the disk would still step over them.
+        KeyTree.Node<byte[]> gap = descending ? table.gaps.justBelow(until) : table.gaps.containing(from);
+        extendsGap = gap != null;
+        if (gap == null) {
+            open(from, until);
+        } else {
+            openBehind(gap);
+        }
+    }
+
+    private void openBehind(KeyTree.Node<byte[]> gap) {
+        open(descending ? from : Objects.requireNonNull(gap.value()), descending ? gap.key() : until);
     }
 
     private void open(byte[] lowest, byte[] end) {
@@ -40,10 +52,11 @@ final class RangeCursor implements RowCursor {
         for (; row != null && row.isDeleted(); row = step()) {
             KeyTree.Node<byte[]> gap = ++passed % Gaps.DELETIONS_MIN == 0 ? table.gaps.containing(row.key()) : null;
             if (gap != null) {
-                open(descending ? from : Objects.requireNonNull(gap.value()), descending ? gap.key() : until);
+                openBehind(gap);
             }
         }
-        if (passed >= Gaps.DELETIONS_MIN) {
+        if (extendsGap || passed >= Gaps.DELETIONS_MIN) {
+            extendsGap = false;
             table.gaps = table.gaps.with(
                     row != null && descending ? Gaps.after(row.key()) : from,
                     row != null && !descending ? row.key() : until);

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * A replica's entities after some command, as an immutable value. Each entity is encoded and verified when a fold
  * returns it, and decoded for each use, so tables in the heap and on disk behave alike.
  *
- * <p>Without a {@link Backing}, the tree holds all rows. With one, it holds the changes that no snapshot has written
- * yet, deletions included. A dry run therefore needs no copy: its changes only extend its own tree. Written changes
- * stay in the tree as a cache, until it has used up its heap.
+ * <p>Without a {@link Backing}, the tree holds all rows. With one, it holds the changes that are not written yet,
+ * deletions included. A dry run therefore needs no copy: its changes only extend its own tree. The changes that a
+ * snapshot has written stay in the tree as a cache, until it has used up its heap or {@linkplain Backing#spill spills}.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class RowTable implements Cells, StoredRows {
@@ -558,11 +558,12 @@ public final class RowTable implements Cells, StoredRows {
         return (long) CHANGE_OVERHEAD_BYTES + key.length + value.length;
     }
 
-    /** Returns an equal table that knows which changes have been written, and drops those if its heap is used up. */
+    /** Returns an equal table that knows which changes have been written, and drops those that it cannot cache. */
     public RowTable trimmed() {
         Backing backing = context.backing();
         long written = backing == null ? 0 : backing.writtenIndex();
-        boolean evicts = backing != null && footprint.bytes() >= 2 * backing.changesBytesMax();
+        boolean evicts =
+                backing != null && (backing.spilledBytes() > 0 || footprint.bytes() >= 2 * backing.changesBytesMax());
         if (written <= footprint.writtenIndex() && !(evicts && footprint.bytes() > footprint.unwrittenBytes())) {
             return this;
         }
@@ -576,7 +577,8 @@ public final class RowTable implements Cells, StoredRows {
             }
         }
         Footprint next = new Footprint(evicts ? bytes : footprint.bytes(), bytes, written);
-        return new RowTable(context, evicts ? KeyTree.ofSorted(kept) : tree, size, rowBytes, next, index);
+        return knowing(
+                gaps, new RowTable(context, evicts ? KeyTree.ofSorted(kept) : tree, size, rowBytes, next, index));
     }
 
     /** Passes on the changes after an index, in the order of their keys. */

@@ -85,7 +85,8 @@ final class SchemaPlanner {
         SchemaChange next = null;
         if (schema.isCurrent()) {
             planned = schema.indices();
-            next = choose(planned, latest, now);
+            // After an entry without a dry run, the disk may be ahead of the table of the dry runs.
+            next = choose(planned, latest.applied().index() < state.applied().index() ? state : latest, now);
         } else if (latest.applied().index() <= state.applied().index()
                 || !Objects.requireNonNull(latest.schema()).isCurrent()) {
             next = schema.description();

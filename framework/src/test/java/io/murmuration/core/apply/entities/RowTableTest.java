@@ -35,6 +35,8 @@ final class RowTableTest {
                 0L,
                 "writtenIndex",
                 0L,
+                "spilledBytes",
+                0L,
                 "changesBytesMax",
                 1L,
                 "memory",
@@ -56,6 +58,7 @@ final class RowTableTest {
     }
 
     private int rowsRead;
+    private long writtenIndex;
 
     private static byte[] key(int number) {
         return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
@@ -69,7 +72,7 @@ final class RowTableTest {
                         return TableMemory.UNLIMITED;
                     }
                     if (!method.getName().equals("range")) {
-                        return method.getName().equals("changesBytesMax") ? 1L << 30 : 0L;
+                        return method.getName().equals("changesBytesMax") ? 1L << 30 : writtenIndex;
                     }
                     Iterator<byte[]> keys = IntStream.range(0, count)
                             .mapToObj(n -> key((boolean) range[2] ? count - 1 - n : n))
@@ -94,6 +97,25 @@ final class RowTableTest {
             table = table.with(head, null, taken + 1);
         }
         assertThat(rowsRead).isLessThan(20_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScanBeginsBehindKnownDeletionsAfterTheyAreWritten(boolean descending) {
+        RowTable table = onDisk(101);
+        for (int number = 0; number <= 100; number++) {
+            table = table.applyEdit(
+                    new RowTable.Edit(key(number), Integer.BYTES, number == 50 ? null : Row.DELETED), 1);
+        }
+        table.scan(key(0), key(101), descending, any -> false);
+        writtenIndex = 1;
+        rowsRead = 0;
+
+        assertThat(table.trimmed()
+                        .scan(key(0), key(101), descending, any -> false)
+                        .key())
+                .isEqualTo(key(50));
+        assertThat(rowsRead).isLessThan(3);
     }
 
     @Test

@@ -130,8 +130,12 @@ public final class SimTableDisk {
         }
     }
 
+    boolean isFull() {
+        return full || disk.full();
+    }
+
     void requireRoom() {
-        if ((full || disk.full()) && !inspecting) {
+        if (isFull() && !inspecting) {
             throw TableFailed.disk("no space", null);
         }
     }

@@ -1,6 +1,7 @@
 package io.murmuration.testkit.sim.disk;
 
 import io.murmuration.actor.table.TableFiles;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,9 @@ public // the entity types of machine.spi are deprecated for users only
 final class SimTableFiles implements TableFiles {
     /** A read may return fewer bytes than asked for. */
     private static final int READ_BYTES_MAX = 333;
+
+    /** One in this many writes that must not wait meets a stall halfway. */
+    private static final int STALL_INTERVAL = 7;
 
     private final SimTableDisk disk;
     private final List<SimTable> tables = new ArrayList<>();
@@ -149,6 +154,9 @@ final class SimTableFiles implements TableFiles {
         /** Whether a checkpoint has its files. */
         private boolean shared;
 
+        private boolean scarce;
+        private int tries;
+
         SimTable(KeyTree<byte[]> rows, Flaw flaw, boolean writable) {
             this.rows = rows;
             this.flaw = flaw;
@@ -200,6 +208,26 @@ final class SimTableFiles implements TableFiles {
                 }
                 rows = row.isDeleted() ? rows.without(row.key()) : rows.with(row.key(), row.value(), 0);
             }
+        }
+
+        @Override
+        public boolean tryWrite(List<Row> batch) {
+            if (disk.isFull()) {
+                return false;
+            }
+            boolean stalls = ++tries % STALL_INTERVAL == 0;
+            write(stalls ? batch.subList(0, batch.size() / 2) : batch);
+            return !stalls;
+        }
+
+        @Override
+        public void reclaim(DiskLevel level, BooleanSupplier pinned, LongConsumer resized) {
+            scarce = level != DiskLevel.AMPLE;
+        }
+
+        @Override
+        public boolean isReclaiming() {
+            return scarce;
         }
 
         @Override

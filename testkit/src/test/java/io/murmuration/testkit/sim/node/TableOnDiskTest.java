@@ -26,6 +26,7 @@ import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.entities.TableMemory;
 import io.murmuration.core.model.Blocks;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
 import io.murmuration.core.model.FeatureLevel;
@@ -50,7 +51,9 @@ import io.murmuration.testkit.sim.model.SimCodec;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -112,8 +115,12 @@ final class TableOnDiskTest {
     }
 
     private Machine<Entities<Integer>> machine(TableSnapshots tables) {
+        return machine(tables, "test", "n1");
+    }
+
+    private Machine<Entities<Integer>> machine(TableSnapshots tables, String group, String node) {
         Blueprint<Entities<Integer>> blueprint =
-                new Blueprint<>("test", new Peer("n1", ID), folds, codec, MachineSettings.DEFAULT);
+                new Blueprint<>(group, new Peer(node, ID), folds, codec, MachineSettings.DEFAULT);
         Sessions.Table sessions =
                 new Sessions.Table(List.of(new Snapshot.Session(1, ID, "n1", 1, 0, List.of())), List.of());
         Members members = Members.NONE.withFeatureLevel(FeatureLevel.LATEST);
@@ -463,6 +470,182 @@ final class TableOnDiskTest {
         shards.subList(2, 128).forEach(shard -> shard.tables.close());
 
         assertThat(shards.get(0).shareBytes() + shards.get(1).shareBytes()).isEqualTo(NODE_BYTES);
+    }
+
+    @Test
+    void changesLeaveTheHeapBetweenSnapshots() {
+        Spilling replica = new Spilling();
+
+        for (int count = 0; count < 5_000; count++) {
+            assertThat(replica.add()).isFalse();
+            assertThat(replica.table().heapBytes()).isLessThan(66 << 10);
+        }
+
+        assertThat(replica.machine.state().find("k1")).contains(2);
+    }
+
+    @Test
+    void shardsAndMembersFillTheirWriteBuffersAtDifferentIndices() {
+        Set<Long> indices = new HashSet<>();
+        for (Spilling replica : List.of(new Spilling("a", "n1"), new Spilling("a", "n2"), new Spilling("b", "n1"))) {
+            while (!replica.add()) {
+                assertThat(replica.spilledBytes()).isLessThanOrEqualTo(2 * NODE_BYTES);
+            }
+            assertThat(replica.table().isSnapshotDue()).isFalse();
+            indices.add(replica.machine.applied().index());
+        }
+
+        assertThat(indices).hasSize(3);
+    }
+
+    @Test
+    void aCheckpointHasTheRowsSpilledBeforeItAndNoLaterOnes() {
+        Spilling replica = new Spilling();
+        replica.add(1_000);
+        replica.machine.snapshotNow();
+        Image<?> image = replica.machine.appliedState().image();
+        String taken = hash(image);
+
+        replica.add(1_000);
+        Blocks stored = replica.tables.encode(image);
+        replica.machine.snapshotEnded(image.last().index(), true);
+        replica.add(1_000);
+
+        assertThat(hash(replica.tables.decode(stored))).isEqualTo(taken);
+    }
+
+    @Test
+    void aSpillThatStallsLosesNothing() {
+        Spilling replica = new Spilling();
+
+        replica.add(4_000);
+
+        for (int index = 1; index <= 4_000; index++) {
+            assertThat(replica.machine.state().find("k" + index)).contains(index + 1);
+        }
+    }
+
+    @Test
+    void aCapturedHashIgnoresLaterSpillsAndAnOldStateRefusesReads() {
+        Spilling replica = new Spilling();
+        replica.add(500);
+        Image<?> image = replica.machine.appliedState().image();
+        Entities<Integer> old = replica.machine.state();
+        String before = hash(image);
+        HashJob job = new HashJob(image, false, codec, EntityHash.capture(old));
+
+        replica.add(1_000);
+
+        assertThat(job.run(() -> false)).hasToString(before);
+        assertThatThrownBy(() -> old.find("k600")).hasMessageContaining("moved on");
+    }
+
+    @Test
+    void nothingSpillsWhileTheStateIsCopied() {
+        Spilling replica = new Spilling();
+        replica.add();
+        replica.machine.snapshotNow();
+        replica.add(500);
+        replica.machine.snapshotEnded(2, false);
+
+        replica.machine.pauseForCopy(true);
+        replica.machine.committed(List.of(new Entry(new EntryId(503, 2), 0, new Payload.NoOp())), false);
+
+        assertThat(replica.machine.applied().index()).isEqualTo(503);
+        assertThat(replica.spilledBytes()).isZero();
+    }
+
+    @Test
+    void hotEntitiesStayInTheHeapUntilOthersFillIt() {
+        Spilling replica = new Spilling();
+        LongStream.range(0, 3_000).forEach(count -> replica.change("hot" + count % 1_000));
+        long spilled = replica.spilledBytes();
+
+        LongStream.range(0, 3_000).forEach(count -> replica.change("hot" + count % 1_000));
+        assertThat(replica.spilledBytes()).isEqualTo(spilled);
+
+        replica.add(2_000);
+        replica.endSnapshot();
+        replica.add(500);
+        assertThat(replica.spilledBytes()).isPositive();
+    }
+
+    @Test
+    void aShortageOfSpaceEndsSpillsWithOneSnapshot() {
+        Spilling replica = new Spilling();
+        replica.add(500);
+        long spilled = replica.spilledBytes();
+        assertThat(replica.machine.pulse()).noneMatch(Effect.Take.class::isInstance);
+
+        replica.tables.diskIs(DiskLevel.LOW);
+
+        assertThat(replica.machine.pulse()).anyMatch(Effect.Take.class::isInstance);
+        replica.machine.snapshotEnded(replica.machine.applied().index(), false);
+        assertThat(replica.machine.pulse()).noneMatch(Effect.Take.class::isInstance);
+        replica.add(500);
+        assertThat(replica.spilledBytes()).isEqualTo(spilled);
+    }
+
+    @Test
+    void anIdleReplicaFreesItsWriteBufferWhenItsShareShrinks() {
+        Spilling replica = new Spilling();
+        replica.add(2_000);
+
+        LongStream.range(0, 50).forEach(each -> replica(replica.memory));
+
+        assertThat(replica.machine.pulse()).anyMatch(Effect.Take.class::isInstance);
+    }
+
+    /** A Machine after its first snapshot, which has created its table. */
+    private final class Spilling {
+        final ChangesBudget memory = new ChangesBudget(NODE_BYTES);
+        final TableSnapshots tables = replica(memory);
+        final Machine<Entities<Integer>> machine;
+        private Image<?> taken;
+
+        Spilling() {
+            this("test", "n1");
+        }
+
+        Spilling(String group, String node) {
+            machine = machine(tables, group, node);
+            add();
+            takes(machine.snapshotNow());
+            endSnapshot();
+        }
+
+        private boolean takes(List<Effect> effects) {
+            boolean takes = effects.stream().anyMatch(Effect.Take.class::isInstance);
+            taken = takes ? machine.appliedState().image() : taken;
+            return takes;
+        }
+
+        void endSnapshot() {
+            tables.encode(taken);
+            machine.snapshotEnded(taken.last().index(), true);
+        }
+
+        /** Returns whether a snapshot begins. */
+        boolean change(String key) {
+            long index = machine.applied().index() + 1;
+            return takes(machine.committed(List.of(put(index, key, (int) index)), false));
+        }
+
+        boolean add() {
+            return change("k" + machine.applied().index());
+        }
+
+        void add(int entities) {
+            LongStream.range(0, entities).forEach(each -> add());
+        }
+
+        RowTable table() {
+            return machine.appliedState().table();
+        }
+
+        long spilledBytes() {
+            return table().backing().spilledBytes();
+        }
     }
 
     private List<Shard> shards(int count) {

@@ -1,0 +1,123 @@
+package io.murmuration.rocksdb;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.actor.table.TableDirectory;
+import io.murmuration.actor.table.TableFiles;
+import io.murmuration.core.model.DiskLevel;
+import io.murmuration.core.model.table.Row;
+import io.murmuration.core.model.table.RowCursor;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class WriteBuffersTest {
+    private static final int MIB = 1 << 20;
+    private static final byte[] KEY = {1};
+
+    private volatile long freeBytes = 1L << 40;
+    private final RocksDbEngine engine = new RocksDbEngine(32 * MIB, new OpenFiles(20), 0, path -> new File("") {
+        @Override
+        public long getTotalSpace() {
+            return 1L << 40;
+        }
+
+        @Override
+        public long getUsableSpace() {
+            return freeBytes;
+        }
+    });
+
+    @TempDir
+    private Path folder;
+
+    private TableDirectory files;
+    private TableFiles.Table table;
+
+    @BeforeEach
+    void open() {
+        files = new TableDirectory(folder, () -> engine, null);
+        table = files.create();
+    }
+
+    @AfterEach
+    void close() {
+        files.close();
+        engine.close();
+    }
+
+    private static List<Row> row(int length) {
+        return List.of(new Row(KEY, new byte[length]));
+    }
+
+    @Test
+    void nearlyEmptyBuffersTakeLittleMemory() {
+        for (int count = 0; count < 8; count++) {
+            assertThat(files.create().tryWrite(row(3_000))).isTrue();
+        }
+
+        assertThat(engine.cacheUse().bytes()).isLessThan(MIB);
+    }
+
+    @Test
+    void buffersThatCursorsKeepCountAgainstTheLimit() {
+        List<RowCursor> cursors = new ArrayList<>();
+        while (cursors.size() < 6 && table.tryWrite(row(3 * MIB))) {
+            cursors.add(table.cursor(KEY));
+            table.checkpoint();
+        }
+        assertThat(cursors).hasSize(5);
+
+        cursors.forEach(RowCursor::close);
+
+        assertThat(table.tryWrite(row(1))).isTrue();
+    }
+
+    @Test
+    void nothingIsBufferedThatTheVolumeMightNotTake() {
+        freeBytes = 16 * MIB;
+
+        assertThat(table.tryWrite(row(1))).isFalse();
+    }
+
+    @Test
+    void aTableThatHasShrunkIsReclaimingUntilItsSweepHasEnded() {
+        table.write(row(MIB));
+        table.holds(MIB);
+        table.checkpoint();
+        assertThat(table.isReclaiming()).isFalse();
+        table.write(row(1));
+        table.holds(1);
+        table.checkpoint();
+        assertThat(table.isReclaiming()).isTrue();
+
+        table.reclaim(DiskLevel.AMPLE, () -> false, bytes -> {});
+
+        await().atMost(Duration.ofSeconds(45)).until(() -> !table.isReclaiming());
+        assertThat(table.diskBytes()).isLessThan(3_000);
+    }
+
+    @Test
+    void aPurgeErasesARowWhoseDeletionIsOnlyBuffered() throws IOException {
+        table.write(List.of(new Row(KEY, "secret".getBytes(ISO_8859_1))));
+        String earlier = table.checkpoint();
+        assertThat(table.tryWrite(row(0))).isTrue();
+
+        table.compact();
+
+        for (Path file : LocalCluster.entries(folder.resolve(table.checkpoint()), "")) {
+            assertThat(Files.readString(file, ISO_8859_1)).doesNotContain("secret");
+        }
+        assertThat(files.copyOf(earlier, false).get(KEY)).asString(ISO_8859_1).isEqualTo("secret");
+    }
+}

@@ -1,0 +1,48 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in moving changes from the heap into a table's write buffer. */
+final class SpillMutants {
+    private static final String SOURCE = "entities";
+    private static final String POLICY = "core/apply/SpillPolicy.java";
+    private static final String WORKING = "actor/table/WorkingTable.java";
+    private static final String TEST = "io.murmuration.testkit.sim.node.TableOnDiskTest#";
+
+    private SpillMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("spill during a snapshot", SOURCE, "a checkpoint has rows of later entries")
+                        .patch(POLICY, "trigger.isRunning() || bytes <=", "bytes <=")
+                        .caughtByUnitTest(TEST + "aCheckpointHasTheRowsSpilledBeforeItAndNoLaterOnes"),
+                Mutant.of("stalled spill counts as written", SOURCE, "changes are lost")
+                        .patch(
+                                WORKING,
+                                "if (!watched(() -> open.tryWrite(rows))) {",
+                                "if (!watched(() -> open.tryWrite(rows) || true)) {")
+                        .caughtByUnitTest(TEST + "aSpillThatStallsLosesNothing"),
+                Mutant.of("spill during a copy", SOURCE, "a new leader cannot read its state")
+                        .patch("core/apply/Machine.java", "!copying && entitiesOnDisk()", "entitiesOnDisk()")
+                        .caughtByUnitTest(TEST + "nothingSpillsWhileTheStateIsCopied"),
+                Mutant.of("spilled changes stay in the tree", SOURCE, "each change copies a long path")
+                        .patch("core/apply/entities/RowTable.java", "backing.spilledBytes() > 0 ||", "")
+                        .caughtByUnitTest(TEST + "changesLeaveTheHeapBetweenSnapshots"),
+                Mutant.of("spills without a limit", SOURCE, "write buffers fill the cache")
+                        .patch(POLICY, "disk.spilledBytes() + bytes <=", "bytes <=")
+                        .caughtByUnitTest(TEST + "shardsAndMembersFillTheirWriteBuffersAtDifferentIndices"),
+                Mutant.of("spill on a short disk", SOURCE, "the checkpoint keeps compacted files")
+                        .patch(WORKING, "|| open.isReclaiming()", "")
+                        .caughtByUnitTest(TEST + "aShortageOfSpaceEndsSpillsWithOneSnapshot"),
+                Mutant.of("idle write buffer kept", SOURCE, "busy shards lack their memory")
+                        .patch(POLICY, "disk.spilledBytes() > bufferBytes(disk) ||", "")
+                        .caughtByUnitTest(TEST + "anIdleReplicaFreesItsWriteBufferWhenItsShareShrinks"),
+                Mutant.of("hot entities spill", SOURCE, "each of their commands uses the engine")
+                        .patch(WORKING, "|| rewrites.isHot()", "")
+                        .caughtByUnitTest(TEST + "hotEntitiesStayInTheHeapUntilOthersFillIt"),
+                Mutant.of("deletions not spilled", SOURCE, "a deleted entity returns")
+                        .patch(WORKING, "rows::add);", "rows::add); rows.removeIf(Row::isDeleted);")
+                        .withEntities("LOSS")
+                        .caughtBy("MANAGED_STATE", "SAME_STATE", "LOGGED_RESULT", "TRUE_READ"));
+    }
+}
