@@ -20,6 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.JournalProtocol;
@@ -53,6 +55,12 @@ public final class JournalPlugin extends AsyncWriteJournal {
     private final Executor replayDispatcher;
     /** The last writer of each persistence id. It has no more entries than the journal's index. */
     private final Map<String, Long> writers = new HashMap<>();
+
+    private @Nullable ActorRef lastWriter;
+    private boolean flushing;
+
+    /** Follows the writes that were in the mailbox together. */
+    private record Flush(Journal journal) implements NoSerializationVerificationNeeded, DeadLetterSuppression {}
 
     /**
      * Creates the plugin. Called by Pekko.
@@ -90,6 +98,9 @@ public final class JournalPlugin extends AsyncWriteJournal {
     public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
         if (DIRECT_REPLIES.holds() && message instanceof JournalProtocol.WriteMessages write) {
             write(write);
+        } else if (message instanceof Flush flush) {
+            flushing = false;
+            flush.journal().flush();
         } else {
             super.aroundReceive(receive, message);
         }
@@ -118,7 +129,7 @@ public final class JournalPlugin extends AsyncWriteJournal {
         try {
             Journal journal = storage.opened().journal();
             next = journal.writesNext();
-            stored = journal.append(appends);
+            stored = append(journal, request.persistentActor(), appends);
         } catch (RuntimeException e) {
             stored = CompletableFuture.failedFuture(e);
         }
@@ -133,6 +144,16 @@ public final class JournalPlugin extends AsyncWriteJournal {
             }
             answer(request, rejections, failure);
         });
+    }
+
+    /** While several actors write, the first write in the mailbox must not take an fsync for itself. */
+    private CompletionStage<Void> append(Journal journal, ActorRef writer, List<AtomicAppend> appends) {
+        if (!flushing && !writer.equals(lastWriter)) {
+            flushing = true;
+            self().tell(new Flush(journal), ActorRef.noSender());
+        }
+        lastWriter = writer;
+        return flushing ? journal.appendUnflushed(appends) : journal.append(appends);
     }
 
     /**

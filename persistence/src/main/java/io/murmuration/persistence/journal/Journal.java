@@ -168,6 +168,18 @@ public final class Journal implements AutoCloseable {
         return request.answer();
     }
 
+    /** Like {@link #append}, but the write may wait for {@link #flush}, so that the next ones share its fsync. */
+    public CompletionStage<Void> appendUnflushed(List<AtomicAppend> writes) {
+        JournalRequest.Append request = JournalRequest.Append.of(writes);
+        queue.offer(request, false);
+        return request.answer();
+    }
+
+    /** Starts the writes of {@link #appendUnflushed}, without waiting for them. */
+    public void flush() {
+        queue.wake();
+    }
+
     /** Whether the queue is empty, so that a new request would be the next to be written. */
     public boolean writesNext() {
         return queue.isEmpty();

@@ -32,13 +32,18 @@ final class JournalQueue {
 
     /** Queues a request, or fails it at once if the journal is full, closed or has failed. */
     void offer(JournalRequest request) {
-        StorageException refusal = tryOffer(request);
+        offer(request, true);
+    }
+
+    /** Unless {@code wakes}, an idle writer sleeps on until {@link #wake} or another request wakes it. */
+    void offer(JournalRequest request, boolean wakes) {
+        StorageException refusal = tryOffer(request, wakes);
         if (refusal != null) {
             request.fail(refusal);
         }
     }
 
-    private @Nullable StorageException tryOffer(JournalRequest request) {
+    private @Nullable StorageException tryOffer(JournalRequest request, boolean wakes) {
         lock.lock();
         try {
             if (failure != null) {
@@ -63,8 +68,21 @@ final class JournalQueue {
             }
             bytes += request.bytes();
             waiting.add(request);
-            filled.signal();
+            if (wakes) {
+                filled.signal();
+            }
             return null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void wake() {
+        lock.lock();
+        try {
+            if (!waiting.isEmpty()) {
+                filled.signal();
+            }
         } finally {
             lock.unlock();
         }
