@@ -44,6 +44,7 @@ public final class EventLoop implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoop.class);
 
     private static final ThreadLocal<Worker> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<EventLoop> ASSISTED = new ThreadLocal<>();
 
     /** The most tasks that run between two polls of the sockets. */
     private static final int TASKS_PER_TURN = 64;
@@ -57,6 +58,9 @@ public final class EventLoop implements Executor {
      * batched.
      */
     private static final int YIELD_TURNS = 4;
+
+    /** The most turns for which a task waits for the loop to become idle. */
+    private static final int IDLE_TURNS_MAX = 8;
 
     /** A blocked task counts as stalled after this many checks. */
     private static final int STALL_CHECKS_BLOCKED = 3;
@@ -92,6 +96,9 @@ public final class EventLoop implements Executor {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean ended;
     private volatile Worker worker;
+
+    /** Whether the loop sleeps for a millisecond at most, because a short timer is set. */
+    private volatile boolean wakesSoon;
 
     /**
      * The time, on the clock of {@link UserCodeExecutor}, until which no user task may run here. Null if none has
@@ -163,8 +170,39 @@ public final class EventLoop implements Executor {
         wake();
     }
 
+    /** Runs a task after the queued ones and those that they cause, or after a few turns if the loop stays busy. */
+    void executeWhenIdle(Runnable task) {
+        executeWhenIdle(task, IDLE_TURNS_MAX);
+    }
+
+    private void executeWhenIdle(Runnable task, int turnsLeft) {
+        soon(() -> execute(turnsLeft > 0 && !behind && isBusy() ? () -> executeWhenIdle(task, turnsLeft - 1) : task));
+    }
+
+    /**
+     * Runs work for several of this loop's groups on the calling thread. The tasks that it queues here wake the loop
+     * only at its end, so that they share a turn. That delays them by a millisecond at most, even if the work blocks.
+     */
+    void assist(Runnable work) {
+        ASSISTED.set(this);
+        try {
+            work.run();
+        } finally {
+            ASSISTED.remove();
+            if (isBusy()) {
+                wake();
+            }
+        }
+    }
+
+    /** The loop that the current thread runs, or for whose groups it runs a batch of tasks. Otherwise null. */
+    public static @Nullable EventLoop currentOrAssisted() {
+        EventLoop loop = current();
+        return loop == null ? ASSISTED.get() : loop;
+    }
+
     private void wake() {
-        if (asleep.get() && asleep.compareAndSet(true, false)) {
+        if (asleep.get() && !(wakesSoon && ASSISTED.get() == this) && asleep.compareAndSet(true, false)) {
             selector.wakeup();
         }
     }
@@ -417,7 +455,12 @@ public final class EventLoop implements Executor {
         }
         asleep.set(true);
         if (!isBusy() && !ended) {
-            selector.select(this::ready, timers.isEmpty() ? TICK_MILLIS : 1);
+            wakesSoon = !timers.isEmpty();
+            try {
+                selector.select(this::ready, wakesSoon ? 1 : TICK_MILLIS);
+            } finally {
+                wakesSoon = false;
+            }
         } else {
             selector.selectNow(this::ready);
         }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Packs the messages that several groups send to one peer in one turn of an {@link EventLoop} into one Artery message,
  * because Artery's cost is mostly per message. Artery's own steps run after the turn too, so no message waits longer.
- * Messages keep their order and are sent at most once. Thread-safe.
+ * The replies of a turn's folds on another thread join the loop's next turn. Messages keep their order and are sent at
+ * most once. Thread-safe.
  *
  * <p>Older builds cannot read a bundle. A process that can says so in its address announcement, which it repeats every
  * second while it sends anything. That counts until an announcement says otherwise, and for at most three seconds,
@@ -80,7 +81,7 @@ public final class Bundler {
     public synchronized void send(String path, Wire wire, RemoteSender alone) {
         boolean shared = !parts.isEmpty() || !Objects.equals(lastGroup, wire.group());
         lastGroup = wire.group();
-        EventLoop loop = EventLoop.current();
+        EventLoop loop = EventLoop.currentOrAssisted();
         if (!(shared && loop != null && clock.getAsLong() - validUntil < 0 && add(path, wire))) {
             flush();
             alone.tell(wire);
