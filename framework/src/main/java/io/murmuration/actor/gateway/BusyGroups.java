@@ -2,13 +2,14 @@ package io.murmuration.actor.gateway;
 
 import com.typesafe.config.Config;
 import io.murmuration.actor.RenamedKey;
+import io.murmuration.actor.dispatch.NodeTimers;
+import io.murmuration.core.client.BatchRounds;
 import io.murmuration.core.client.Crowd;
+import io.murmuration.core.model.time.Deadline;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
@@ -19,6 +20,8 @@ import org.apache.pekko.actor.typed.ExtensionId;
  *
  * <p>While groups wait, a timer ticks every T/4. At its second tick a waiting group is admitted regardless, and an
  * admitted one stops counting, so that slow groups do not hold up the others.
+ *
+ * <p>It also drives the node's {@link BatchRounds}, which batch the commands of lighter loads.
  */
 public final class BusyGroups implements Extension {
     public static final String KEY = "murmuration.batching.min-busy-groups";
@@ -26,27 +29,56 @@ public final class BusyGroups implements Extension {
     /** The number of commands in flight from which groups wait: twice the window of a single group. */
     static final int WINDOW = 2_048;
 
+    private static final int ROUND_COMMANDS_MIN = 16;
+    private static final long ROUND_NANOS_MAX = 100_000_000;
+
+    /**
+     * The loads from which groups wait.
+     *
+     * @param denseFrom the value of {@link #KEY}
+     * @param window the commands in flight from which groups take turns
+     * @param roundFrom the commands in flight from which they form rounds
+     */
+    public record Limits(int denseFrom, int window, int roundFrom) {
+        /** {@return the limits of a production node} */
+        public static Limits of(int denseFrom) {
+            return new Limits(denseFrom, WINDOW, ROUND_COMMANDS_MIN);
+        }
+    }
+
     private final int denseFrom;
-    private final Executor atNextTick;
+    private final int window;
+    private final long tickNanos;
+    private final NodeTimers timers;
 
     // Guarded by this. Both sets are in the order of arrival.
     private final Set<Member> admitted = new LinkedHashSet<>();
     private final Set<Member> waiting = new LinkedHashSet<>();
+    private final BatchRounds rounds;
+    private long roundTimerAt = Deadline.NEVER;
     private int admittedCommands;
     private int busy;
     private long ticks;
     private boolean ticking;
 
-    /** Read without the lock. */
+    // Read without the lock.
     private volatile boolean dense;
+    private volatile boolean inRound;
 
-    BusyGroups(int denseFrom, Executor atNextTick) {
+    public BusyGroups(Limits limits, long electionTimeoutNanos, NodeTimers timers) {
+        int denseFrom = limits.denseFrom();
         if (denseFrom < 0) {
             throw new IllegalArgumentException(
                     KEY + " is " + denseFrom + "; it must be a positive number of groups, or 0 to disable gathering.");
         }
         this.denseFrom = denseFrom == 0 ? Integer.MAX_VALUE : denseFrom;
-        this.atNextTick = atNextTick;
+        this.window = limits.window();
+        this.tickNanos = electionTimeoutNanos / 4;
+        this.timers = timers;
+        this.rounds = new BatchRounds(new BatchRounds.Limits(
+                denseFrom == 0 ? Integer.MAX_VALUE : limits.roundFrom(),
+                window / 4,
+                Math.min(electionTimeoutNanos / 10, ROUND_NANOS_MAX)));
     }
 
     /** Returns the node's instance. */
@@ -55,12 +87,12 @@ public final class BusyGroups implements Extension {
     }
 
     /** Returns one Gateway's view. {@code flush} is called on any thread when its wait ends, and must not block. */
-    Crowd member(Runnable flush) {
+    public Crowd member(Runnable flush) {
         return new Member(flush);
     }
 
     private boolean isFull() {
-        return admitted.size() >= denseFrom && admittedCommands >= WINDOW;
+        return admitted.size() >= denseFrom && admittedCommands >= window;
     }
 
     private synchronized boolean admits(Member member, int commands) {
@@ -93,6 +125,8 @@ public final class BusyGroups implements Extension {
 
     private synchronized void leave(Member member) {
         busy--;
+        member.round.idle();
+        roundsChanged();
         release(member);
         advance();
     }
@@ -126,7 +160,25 @@ public final class BusyGroups implements Extension {
     private void tickIfNeeded() {
         if (!ticking && !waiting.isEmpty()) {
             ticking = true;
-            atNextTick.execute(this::tick);
+            timers.schedule(tickNanos, this::tick);
+        }
+    }
+
+    private synchronized void wakeRounds(long timerAt) {
+        if (timerAt != roundTimerAt) {
+            return; // An earlier timer has replaced this one.
+        }
+        roundTimerAt = Deadline.NEVER;
+        rounds.wake(timers.nanos());
+        roundsChanged();
+    }
+
+    private void roundsChanged() {
+        inRound = rounds.isRunning();
+        long at = Deadline.earlier(roundTimerAt, rounds.wakeAt());
+        if (at != roundTimerAt) {
+            roundTimerAt = at;
+            timers.scheduleShort(Math.max(0, at - timers.nanos()), () -> wakeRounds(at));
         }
     }
 
@@ -140,6 +192,7 @@ public final class BusyGroups implements Extension {
 
     private final class Member implements Crowd {
         private final Runnable flush;
+        private final BatchRounds.Member round;
         /** The size of the batch for which it waits or was admitted. */
         private int commands;
         /** The tick after which it began to wait or was admitted. */
@@ -147,6 +200,7 @@ public final class BusyGroups implements Extension {
 
         Member(Runnable flush) {
             this.flush = flush;
+            this.round = rounds.member(flush);
         }
 
         @Override
@@ -168,6 +222,39 @@ public final class BusyGroups implements Extension {
         public void leave() {
             BusyGroups.this.leave(this);
         }
+
+        @Override
+        public boolean isInRound() {
+            return inRound;
+        }
+
+        @Override
+        public boolean awaitsRound(int count, long now) {
+            if (!inRound) {
+                return false;
+            }
+            synchronized (BusyGroups.this) {
+                boolean waits = round.waits(count, now);
+                roundsChanged();
+                return waits;
+            }
+        }
+
+        @Override
+        public void sent(int inFlight, long now) {
+            synchronized (BusyGroups.this) {
+                round.sent(inFlight, now);
+                roundsChanged();
+            }
+        }
+
+        @Override
+        public void answered(long tripNanos, int inFlight, long now) {
+            synchronized (BusyGroups.this) {
+                round.answered(tripNanos, inFlight, now);
+                roundsChanged();
+            }
+        }
     }
 
     private static final class Id extends ExtensionId<BusyGroups> {
@@ -176,11 +263,9 @@ public final class BusyGroups implements Extension {
         @Override
         public BusyGroups createExtension(ActorSystem<?> system) {
             Config config = system.settings().config();
-            Duration interval =
-                    config.getDuration("murmuration.election-timeout").dividedBy(4);
-            var threads = system.dispatchers().lookup(DispatcherSelector.fromConfig("murmuration.node-dispatcher"));
+            Duration timeout = config.getDuration("murmuration.election-timeout");
             int groups = config.getInt(RenamedKey.MIN_BUSY_GROUPS.in(config, Config::getInt));
-            return new BusyGroups(groups, tick -> system.scheduler().scheduleOnce(interval, tick, threads));
+            return new BusyGroups(Limits.of(groups), timeout.toNanos(), NodeTimers.of(system));
         }
     }
 }

@@ -32,6 +32,7 @@ import io.murmuration.core.apply.ReadContext;
 import io.murmuration.core.client.Client;
 import io.murmuration.core.client.ClientSettings;
 import io.murmuration.core.client.ClientView;
+import io.murmuration.core.client.Crowd;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.client.Failure;
 import io.murmuration.core.client.Request;
@@ -131,6 +132,7 @@ public final class GatewayDriver implements ClientDriver.Host {
     private final BiConsumer<String, Wire> toOtherGateway;
     private final @Nullable RemoteQueryHandler remoteQueries;
     private final Client client;
+    private final Crowd crowd;
     private final ClientDriver driver;
     private final CompletionDispatcher completions;
     private final GatewayVerifier verifier;
@@ -207,6 +209,7 @@ public final class GatewayDriver implements ClientDriver.Host {
         this.answers = new AnswerWindow(context.memory().pool(MemoryUse.ANSWERS));
         this.client = new Client(context.client(), context.random());
         client.recovering(evaluator != null);
+        this.crowd = context.client().crowd();
         this.usage = evaluator == null
                 ? new UsageReporter(host::toGroup, settings.electionTimeout().toNanos(), host.nanos())
                 : null;
@@ -633,7 +636,8 @@ public final class GatewayDriver implements ClientDriver.Host {
         if (!forwarded && client.forwardsQueries()) {
             passOnQueries();
         }
-        answering(answered);
+        // Commands that gathered in the inbox would miss the node's next round.
+        answering(crowd.isInRound() ? 0 : answered);
     }
 
     private void answering(int callers) {

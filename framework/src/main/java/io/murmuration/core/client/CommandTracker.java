@@ -118,6 +118,11 @@ final class CommandTracker {
             return;
         }
         for (List<PendingCommand> next = backlog.next(inFlight); !next.isEmpty(); next = backlog.next(inFlight)) {
+            if (inFlight.awaitsRound(next.get(0), backlog, now)) {
+                // The window has room, so this short wait is no sign of overload.
+                admission.heldBack(false, 0);
+                return;
+            }
             if (!refuseLate(next, now, out)) {
                 propose(next, now, out);
             }

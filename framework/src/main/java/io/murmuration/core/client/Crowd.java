@@ -29,4 +29,34 @@ public interface Crowd {
 
     /** Called when that group has no more commands in flight. */
     default void leave() {}
+
+    /**
+     * Asks whether new commands wait for the node's next round. If so, the Gateway is flushed within a bounded time.
+     *
+     * @param commands how many commands are unsent
+     * @return whether to hold them back
+     */
+    default boolean awaitsRound(int commands, long now) {
+        return false;
+    }
+
+    /** {@return whether a round is in flight, during which the node gathers the commands of all groups} */
+    default boolean isInRound() {
+        return false;
+    }
+
+    /**
+     * Called for each batch that the group sends.
+     *
+     * @param inFlight the group's commands in flight, including these
+     */
+    default void sent(int inFlight, long now) {}
+
+    /**
+     * Called when the last command of a batch is answered.
+     *
+     * @param tripNanos the time since the batch was sent
+     * @param inFlight the group's commands for which an answer is still expected
+     */
+    default void answered(long tripNanos, int inFlight, long now) {}
 }

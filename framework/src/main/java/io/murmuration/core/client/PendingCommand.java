@@ -52,6 +52,7 @@ final class PendingCommand {
     /** An in-flight message to the current target, with its commands. */
     static final class Batch {
         final long number;
+        final long sentAt;
         /** How long to wait for the reply. */
         final long timeout;
 
@@ -66,6 +67,7 @@ final class PendingCommand {
 
         Batch(long number, long now, long timeout) {
             this.number = number;
+            this.sentAt = now;
             this.timeout = timeout;
             this.retryAt = now + timeout;
         }

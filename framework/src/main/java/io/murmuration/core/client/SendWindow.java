@@ -26,6 +26,8 @@ final class SendWindow {
 
     private final Crowd crowd;
     private boolean awaitsTurn;
+    private boolean awaitsRound;
+    private long lastBatch;
 
     /** Whether a message has timed out since the last reply. Its bytes may still wait on a slow link. */
     private boolean timedOut;
@@ -66,9 +68,18 @@ final class SendWindow {
      * are eventually answered or time out, so this needs no timer. With none in flight, they wait for the group's turn.
      */
     boolean holdsBack(CommandBacklog open) {
-        return open.size() - count < GATHERED_MAX
-                && open.bytes() - bytes < CommandTracker.BATCH_BYTES_MAX
-                && (isEmpty() ? awaitsTurn(open) : crowd.isDense() && !isOldestWithheld(open));
+        awaitsRound = false;
+        return !hasFullBatch(open) && (isEmpty() ? awaitsTurn(open) : crowd.isDense() && !isOldestWithheld(open));
+    }
+
+    private boolean hasFullBatch(CommandBacklog open) {
+        return open.size() - count >= GATHERED_MAX || open.bytes() - bytes >= CommandTracker.BATCH_BYTES_MAX;
+    }
+
+    /** Whether commands that could be sent, from this one on, wait for the next of the node's {@link BatchRounds}. */
+    boolean awaitsRound(PendingCommand first, CommandBacklog open, long now) {
+        awaitsRound = first.session == 0 && !hasFullBatch(open) && crowd.awaitsRound(open.size() - count, now);
+        return awaitsRound;
     }
 
     /** A leader that answers later commands may withhold this one for long, so waiting for it is futile. */
@@ -86,7 +97,7 @@ final class SendWindow {
 
     /** Whether unsent commands wait for those of other groups. */
     boolean isBehindOtherGroups() {
-        return awaitsTurn;
+        return awaitsTurn || awaitsRound;
     }
 
     /** Whether commands of this size fit into the window. */
@@ -106,7 +117,7 @@ final class SendWindow {
     void sent(Batch batch, List<PendingCommand> commands) {
         if (!asked) {
             asked = true;
-            askedSince = batch.retryAt - batch.timeout;
+            askedSince = batch.sentAt;
         }
         for (PendingCommand command : commands) {
             command.batch = batch;
@@ -117,6 +128,8 @@ final class SendWindow {
             crowd.join();
         }
         count += commands.size();
+        lastBatch = batch.number;
+        crowd.sent(count, batch.sentAt);
         batch.commands = commands;
         batch.unanswered = commands.size();
         batch.retry = retries.set(batch.retryAt, batch.number, batch);
@@ -134,6 +147,11 @@ final class SendWindow {
         if (command.batch != null && command.batch.number >= answered) {
             answered = command.batch.number;
             answeredAt = now;
+        }
+        Batch batch = command.batch;
+        if (batch != null && batch.unanswered == 1) {
+            // Commands that the last batch has overtaken are lost or withheld, so no round should wait for them.
+            crowd.answered(now - batch.sentAt, batch.number == lastBatch ? 0 : count - 1, now);
         }
     }
 
@@ -157,6 +175,7 @@ final class SendWindow {
     /** Empties the window when the target or the session changes, or the client closes. */
     void releaseAll() {
         asked = false;
+        awaitsRound = false;
         took = 0;
         answeredSequence = 0;
         for (Batch first = retries.first(); first != null; first = retries.first()) {

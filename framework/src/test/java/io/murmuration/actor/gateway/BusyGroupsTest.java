@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.actor.dispatch.NodeTimers;
 import io.murmuration.core.client.Crowd;
 import io.murmuration.core.model.ClientRpc.Propose;
 import java.time.Duration;
@@ -21,14 +22,15 @@ class BusyGroupsTest {
 
     private final Deque<Runnable> timers = new ArrayDeque<>();
     private final List<String> flushed = new ArrayList<>();
-    private BusyGroups node = new BusyGroups(2, timers::add);
+    private long now;
+    private BusyGroups node = denseFrom(2);
 
     @Test
     void noGroupWaitsWhileFewGroupsOrFewCommandsAreInFlight() {
         sending("a", BusyGroups.WINDOW);
         assertThat(member("b").admits(1)).isTrue();
 
-        node = new BusyGroups(2, timers::add);
+        node = denseFrom(2);
         IntStream.range(0, BusyGroups.WINDOW).forEach(i -> sending("g" + i, 1));
 
         assertThat(timers).isEmpty();
@@ -127,8 +129,31 @@ class BusyGroupsTest {
     }
 
     @Test
+    void aRoundEndsAtItsLimitEvenIfItsTimerFiresEarly() {
+        Crowd group = inRound("a");
+        inRound("b");
+        assertThat(group.awaitsRound(1, now)).isTrue();
+        timers.remove().run();
+        assertThat(flushed).isEmpty();
+
+        now += 3_000;
+        timers.remove().run();
+
+        assertThat(flushed).containsExactly("a");
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void zeroDisablesRounds() {
+        node = denseFrom(0);
+        inRound("a");
+
+        assertThat(inRound("b").awaitsRound(1, now)).isFalse();
+    }
+
+    @Test
     void zeroMeansNever() {
-        node = new BusyGroups(0, timers::add);
+        node = denseFrom(0);
 
         assertThat(sending("a", BusyGroups.WINDOW).isDense()).isFalse();
         assertThat(member("b").admits(1)).isTrue();
@@ -136,8 +161,22 @@ class BusyGroupsTest {
 
     @Test
     void refusesANegativeNumber() {
-        assertThatThrownBy(() -> new BusyGroups(-1, timers::add))
+        assertThatThrownBy(() -> denseFrom(-1))
                 .hasMessageContainingAll(BusyGroups.KEY, "-1", "0 to disable" + " gathering");
+    }
+
+    private BusyGroups denseFrom(int groups) {
+        return new BusyGroups(BusyGroups.Limits.of(groups), 1_000_000_000, new NodeTimers() {
+            @Override
+            public long nanos() {
+                return now;
+            }
+
+            @Override
+            public void schedule(long delayNanos, Runnable task) {
+                timers.add(task);
+            }
+        });
     }
 
     private Crowd member(String name) {
@@ -148,6 +187,13 @@ class BusyGroupsTest {
         Crowd member = member(name);
         assertThat(member.admits(commands)).isTrue();
         member.join();
+        return member;
+    }
+
+    private Crowd inRound(String name) {
+        Crowd member = sending(name, 8);
+        member.answered(1_000, 0, now);
+        member.sent(8, now);
         return member;
     }
 

@@ -23,6 +23,18 @@ class CrowdTest {
         boolean dense = true;
         boolean admits = true;
         int joined;
+        boolean inRound;
+        int expected;
+
+        @Override
+        public boolean awaitsRound(int commands, long now) {
+            return inRound;
+        }
+
+        @Override
+        public void answered(long tripNanos, int inFlight, long now) {
+            expected = inFlight;
+        }
 
         @Override
         public boolean admits(int commands) {
@@ -85,6 +97,34 @@ class CrowdTest {
         driver.did(driver.client.flush(driver.now));
 
         assertThat(sequences(driver.sent(Propose.class))).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void newCommandsWaitForTheNextRoundButRetriesAndFullBatchesDoNot() {
+        crowd.dense = false;
+        crowd.inRound = true;
+        driver.ask(LONG);
+        assertThat(driver.targets()).isEmpty();
+
+        driver.leaderIs(2, "n3");
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(2L, 3L);
+
+        driver.ask(commandOf(CommandTracker.BATCH_BYTES_MAX), LONG);
+        assertThat(sequences(driver.sent(Propose.class))).containsExactly(4L);
+    }
+
+    @Test
+    void noRoundWaitsForACommandThatALaterOneHasOvertaken() {
+        crowd.dense = false;
+        driver.ask(LONG);
+        Propose second = driver.sent(Propose.class);
+        driver.ask(LONG);
+        Propose third = driver.sent(Propose.class);
+
+        driver.outcome("n2", second, 3);
+        assertThat(crowd.expected).isEqualTo(2);
+        driver.outcome("n2", third, 4);
+        assertThat(crowd.expected).isZero();
     }
 
     @Test

@@ -9,6 +9,9 @@ final class GroupMutants {
     private static final String HOST = "testkit/sim/node/SimHost.java";
     private static final String WINDOW = "core/client/SendWindow.java";
     private static final String CROWD_TEST = "io.murmuration.core.client.CrowdTest#";
+    private static final String ROUNDS = "core/client/BatchRounds.java";
+    private static final String ROUNDS_TEST = "io.murmuration.core.client.BatchRoundsTest#";
+    private static final String SCENARIOS = "io.murmuration.testkit.sim.scenario.BatchingScenariosTest#";
     private static final int GROUPS = 3;
 
     private GroupMutants() {}
@@ -83,6 +86,27 @@ final class GroupMutants {
                         .caughtByUnitTest(CROWD_TEST + "aRetryNeedsNoTurn"),
                 Mutant.of("turns ignored", "command batching", "busy groups send small batches")
                         .patch(WINDOW, "isEmpty() ? awaitsTurn(open)", "isEmpty() ? false")
-                        .caughtByUnitTest(CROWD_TEST + "commandsGatherUntilTheirGroupHasItsTurn"));
+                        .caughtByUnitTest(CROWD_TEST + "commandsGatherUntilTheirGroupHasItsTurn"),
+                Mutant.of("rounds ignored", "command batching", "groups share no fsyncs")
+                        .patch(ROUNDS, "waiting.add(this); return true;", "return false;")
+                        .caughtByUnitTest(SCENARIOS + "busyGroupsShareRounds"),
+                Mutant.of("round without a timer", "command batching", "a stalled group holds up the others")
+                        .patch(ROUNDS, "waiting.isEmpty() ? Deadline.NEVER", "true ? Deadline.NEVER")
+                        .caughtByUnitTest(SCENARIOS + "aGroupThatIsCutOffDelaysTheOthersOnce"),
+                Mutant.of("rounds await slow groups", "command batching", "a slow group delays the others")
+                        .patch(ROUNDS, "keepsPace(long now) { return", "keepsPace(long now) { return true ||")
+                        .caughtByUnitTest(SCENARIOS + "aSlowGroupDelaysNoOther"),
+                Mutant.of("rounds over a distance", "command batching", "commands wait half a round trip")
+                        .patch("core/client/TripEstimate.java", "shortest < DISTANT_NANOS", "true")
+                        .caughtByUnitTest(SCENARIOS + "distantGroupsDoNotWaitForEachOther"),
+                Mutant.of("rounds await silent groups", "command batching", "each retry delays the other groups")
+                        .patch(ROUNDS, "member.silent = true", "member.silent = false")
+                        .caughtByUnitTest(ROUNDS_TEST + "aGroupThatStallsProlongsOnlyOneRound"),
+                Mutant.of("released group waits again", "command batching", "a group misses every round")
+                        .patch(ROUNDS, "member.released = true;", "")
+                        .caughtByUnitTest(ROUNDS_TEST + "aCommandWaitsForOneRoundOnly"),
+                Mutant.of("retries wait for rounds", "command batching", "a failover takes longer")
+                        .patch(WINDOW, "first.session == 0 &&", "")
+                        .caughtByUnitTest(CROWD_TEST + "newCommandsWaitForTheNextRoundButRetriesAndFullBatchesDoNot"));
     }
 }

@@ -20,7 +20,6 @@ import io.murmuration.actor.metrics.GroupRecorder;
 import io.murmuration.actor.wait.WaitBudget;
 import io.murmuration.core.apply.Machine;
 import io.murmuration.core.client.ClientSettings;
-import io.murmuration.core.client.Crowd;
 import io.murmuration.core.client.Effect;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.StateMachine;
@@ -73,7 +72,7 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
                 group.electionTimeout(),
                 settings.gatewayBytesMax(),
                 node.environment().limits().machine().sessions().idle(),
-                new OtherGroups());
+                node.host().batching().member(() -> tell(new GatewayMessage.Flush())));
         boolean hasReplica = groupStart == null || groupStart.kind() != GroupStart.Kind.CLIENT;
         GatewayDriver.Context context = new GatewayDriver.Context(
                 settings,
@@ -115,26 +114,6 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
                 "",
                 0,
                 OptionalInt.empty());
-    }
-
-    /** In three seconds out of four, behaves like a production node with many busy groups. */
-    private final class OtherGroups implements Crowd {
-        private boolean waits;
-
-        @Override
-        public boolean isDense() {
-            return node.host().several() && Math.floorMod(node.nanos() / FaultProfile.SECOND, 4) != 0;
-        }
-
-        /** The group's turn comes after the messages that are waiting. */
-        @Override
-        public boolean admits(int commands) {
-            waits = !waits && isDense();
-            if (waits) {
-                toGateway(new GatewayMessage.Flush());
-            }
-            return !waits;
-        }
     }
 
     <S> GatewayReplica<S> replica(StateMachine<S> machine) {

@@ -28,6 +28,7 @@ public final class SimHost {
     private final List<SimNode> unsynced = new ArrayList<>();
 
     private @Nullable SimHeartbeats heartbeats;
+    private @Nullable SimBatching batching;
     private LogDiskBudget logDisk = new LogDiskBudget(Long.MAX_VALUE);
     private @Nullable EvictionShares memory;
     private @Nullable MemoryChecker memoryChecker;
@@ -79,6 +80,7 @@ public final class SimHost {
                 first::nanos);
         memoryChecker = new MemoryChecker(memory.node());
         heartbeats = several() ? new SimHeartbeats(this) : null;
+        batching = new SimBatching(this);
         nodes.forEach(SimNode::open);
     }
 
@@ -107,6 +109,10 @@ public final class SimHost {
 
     MemoryChecker memoryChecker() {
         return Objects.requireNonNull(memoryChecker);
+    }
+
+    SimBatching batching() {
+        return Objects.requireNonNull(batching);
     }
 
     ComparisonTurns comparisons() {

@@ -1,0 +1,163 @@
+package io.murmuration.testkit.sim.scenario;
+
+import static io.murmuration.testkit.sim.profile.FaultProfile.MICRO;
+import static io.murmuration.testkit.sim.profile.FaultProfile.MILLI;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.actor.Wire;
+import io.murmuration.testkit.sim.check.InvariantChecker;
+import io.murmuration.testkit.sim.check.QuiescenceChecker;
+import io.murmuration.testkit.sim.check.RaftChecker;
+import io.murmuration.testkit.sim.engine.EngineGroup;
+import io.murmuration.testkit.sim.engine.SimEngine;
+import io.murmuration.testkit.sim.model.SimCall;
+import io.murmuration.testkit.sim.model.SimGroup;
+import io.murmuration.testkit.sim.node.ActorKind;
+import io.murmuration.testkit.sim.node.Message;
+import io.murmuration.testkit.sim.node.SimNode;
+import io.murmuration.testkit.sim.node.Trace;
+import io.murmuration.testkit.sim.profile.FaultProfile;
+import io.murmuration.testkit.sim.profile.NodeLimits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Four groups under all invariants get commands at a fixed rate through n1, which has the limits of production. */
+final class BatchingScenariosTest {
+    private static final long T = 500 * MILLI;
+    private static final int COMMANDS = 1_200;
+    private static final long BUSY = 50 * MICRO;
+
+    private final SimEngine engine = new SimEngine(
+            1,
+            new FaultProfile(Set.of(), 3, T, 1, null),
+            new SimEngine.Layout(3, 4, 1),
+            new Trace(null),
+            (node, why) -> {
+                throw new AssertionError(why);
+            });
+    private final List<Shard> shards =
+            IntStream.range(0, 4).mapToObj(Shard::new).toList();
+    private int messages;
+    private int fsyncs;
+
+    @Test
+    void busyGroupsShareRounds() {
+        start();
+
+        run(COMMANDS, BUSY);
+
+        assertThat(messages).isLessThan(COMMANDS);
+        assertThat(fsyncs).isLessThan(COMMANDS / 4);
+    }
+
+    @Test
+    void aSlowGroupDelaysNoOther() {
+        start();
+        double before = run(COMMANDS, BUSY).getAverage();
+
+        shards.get(0).hop = 3 * MILLI;
+        run(COMMANDS, BUSY);
+
+        assertThat(run(COMMANDS, BUSY).getAverage()).isLessThan(1.1 * before);
+    }
+
+    @Test
+    void aGroupThatIsCutOffDelaysTheOthersOnce() {
+        start();
+        LongSummaryStatistics before = run(COMMANDS, BUSY);
+
+        shards.get(0).hop = 10 * T;
+
+        // The load ends within the first round, so only a timer can end that.
+        assertThat(run(40, BUSY).getMax()).isLessThan(3 * before.getMax());
+        assertThat(run(COMMANDS, BUSY).getAverage()).isLessThan(1.1 * before.getAverage());
+    }
+
+    @Test
+    void distantGroupsDoNotWaitForEachOther() {
+        shards.forEach(shard -> shard.hop = 10 * MILLI);
+        start();
+        double alone = run(8, 50 * MILLI).getAverage();
+
+        assertThat(run(400, MILLI / 2).getAverage()).isLessThan(1.1 * alone);
+    }
+
+    private void start() {
+        engine.calm();
+        engine.addHosts(shards);
+        shards.get(0).nodes().forEach(node -> node.host().start());
+        engine.runFor(10 * T);
+        run(8, 50 * MILLI);
+    }
+
+    /** Returns the simulated latencies of all groups but the first. */
+    private LongSummaryStatistics run(int commands, long interval) {
+        messages = 0;
+        fsyncs = 0;
+        List<SimCall> measured = new ArrayList<>();
+        for (int i = 0; i < commands; i++) {
+            SimCall call = shards.get(i % shards.size()).ask();
+            if (i % shards.size() > 0) {
+                measured.add(call);
+            }
+            engine.runFor(interval);
+        }
+        engine.runFor(T / 4);
+        assertThat(measured).allMatch(call -> call.status == SimCall.Status.OK);
+        return measured.stream().mapToLong(call -> call.endedAt - call.calledAt).summaryStatistics();
+    }
+
+    private final class Shard extends EngineGroup {
+        private final ScenarioCalls calls = new ScenarioCalls();
+        private final InvariantChecker checker;
+        private long hop = 200 * MICRO;
+
+        Shard(int place) {
+            super(
+                    BatchingScenariosTest.this.engine,
+                    place,
+                    SimGroup.of(List.of("n1", "n2", "n3"), Registers.machine(), Duration.ofNanos(T), List.of())
+                            .named("shard" + place),
+                    0);
+            checker = new InvariantChecker(group(), QuiescenceChecker.undisturbed(3), calls, ended -> {});
+        }
+
+        SimCall ask() {
+            SimNode node = node("n1");
+            SimCall call = calls.next(node, new Registers.Add("x", 1), false, 10 * T);
+            node.post(ActorKind.CALLER, ActorKind.GATEWAY, new Message.Asked(call, node.nanos()));
+            return call;
+        }
+
+        @Override
+        public void transmit(SimNode node, ActorKind from, String other, ActorKind to, Wire message) {
+            if (to == ActorKind.LOG || to == ActorKind.GATEWAY) {
+                messages++;
+                postLater(node(other), to, hop, message);
+            } else {
+                super.transmit(node, from, other, to, message);
+            }
+        }
+
+        @Override
+        public void sync(SimNode node) {
+            fsyncs++;
+            engine.later(node, ActorKind.CALLER, 500 * MICRO, "", node.host()::synced);
+        }
+
+        @Override
+        public NodeLimits limits() {
+            return NodeLimits.WIDE;
+        }
+
+        @Override
+        public RaftChecker checker() {
+            return checker;
+        }
+    }
+}
