@@ -585,6 +585,10 @@ final class Leader {
         return replication.pin(now);
     }
 
+    LongStream lagging() {
+        return replication.lagging();
+    }
+
     void quiesce(boolean quiesce, long now) {
         quiescent = quiesce;
         replication.quiesce(quiesce, now);

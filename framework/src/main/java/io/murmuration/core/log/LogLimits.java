@@ -111,11 +111,15 @@ final class LogLimits {
 
     /** The size that snapshots and compaction keep the log well within, unless a follower needs more. */
     long routineBytes() {
+        return (long) Math.min((double) affordableBytes(), (double) share * DISK_FACTOR);
+    }
+
+    /** The same if only the heap and the disk matter, and not the time that a start takes to read the log. */
+    long affordableBytes() {
         LogTail tail = state.tail();
         // Eviction ends the scarcity here, but would not after a rollback.
         long loadable = tail.evictedBytes() > 0 ? lastScarceShare : share;
-        double bytes =
-                Math.min((double) diskShare, mayOutgrowHeap() ? (double) share * DISK_FACTOR : (double) loadable);
+        double bytes = (double) (mayOutgrowHeap() ? diskShare : Math.min(diskShare, loadable));
         if (tail.indexBytesAfter(0) > heapBytes() / 4) {
             bytes = Math.min(bytes, (double) heapBytes() * tail.evictedBytes() / tail.indexBytesAfter(0));
         }

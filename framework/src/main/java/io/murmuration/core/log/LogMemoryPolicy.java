@@ -1,6 +1,8 @@
 package io.murmuration.core.log;
 
+import io.murmuration.core.model.SnapshotRpc.Held;
 import io.murmuration.core.model.time.Deadline;
+import java.util.stream.LongStream;
 
 /**
  * Keeps this log within its {@link LogLimits}. It evicts entries that the journal can read back, and drops entries that
@@ -49,15 +51,16 @@ final class LogMemoryPolicy {
      * that is not enough. A leader therefore reaches its limit only if no snapshot was taken in time.
      *
      * @param pin the index after which entries must be kept
+     * @param lagging the indexes after which the followers may lack entries
      */
-    void compact(long pin, long now) {
+    void compact(long pin, LongStream lagging, long now) {
         LogSettings settings = state.settings();
         LogTail tail = state.tail();
         long share = state.limits().routineBytes();
         if (tail.bytes() <= share / 2) {
             return;
         }
-        state.prefix().trim(pin, Math.min(settings.tailBytesMax(), share / 4), now);
+        state.prefix().trim(pin, Math.min(settings.tailBytesMax(), Math.max(share / 4, tailFor(lagging))), now);
         long snapshot = state.prefix().index();
         boolean frees = tail.indexBefore(state.applied(), share / 4) > snapshot;
         if (tail.bytes() > share / 2 && frees && (snapshot != askedBehind || Deadline.due(askAt, now))) {
@@ -65,5 +68,24 @@ final class LogMemoryPolicy {
             askAt = now + Leader.ASK_TIMEOUTS * settings.timeoutNanos();
             state.emit(new Effect.TakeSnapshot());
         }
+    }
+
+    /**
+     * The tail that spares followers a download, where that would be larger than the entries that they lack. On a small
+     * heap, the routine tail does not last as long as a restart under load.
+     */
+    private long tailFor(LongStream lagging) {
+        Held snapshot = state.prefix().held();
+        if (snapshot == null) {
+            return 0;
+        }
+        LogTail tail = state.tail();
+        long limit = Math.min(snapshot.size(), state.limits().affordableBytes() / 2);
+        long lacking = lagging.filter(index -> index >= tail.base().index())
+                .map(tail::bytesAfter)
+                .filter(bytes -> bytes <= limit)
+                .max()
+                .orElse(0);
+        return lacking - tail.bytesAfter(Math.min(snapshot.last().index(), tail.lastIndex()));
     }
 }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -338,7 +339,7 @@ public final class ReplicatedLog {
     /** Sets this log's share of the node's memory; see {@link LogMemoryPolicy#share}. */
     public List<Effect> share(long bytes, boolean strict, long now) {
         state.memoryPolicy().share(bytes, strict);
-        state.memoryPolicy().compact(pin(now), now);
+        state.memoryPolicy().compact(pin(now), lagging(), now);
         return state.takeEffects();
     }
 
@@ -350,7 +351,7 @@ public final class ReplicatedLog {
      */
     public List<Effect> shareDisk(long routineShare, long bytesMax, long now) {
         state.limits().shareDisk(routineShare, bytesMax);
-        state.memoryPolicy().compact(pin(now), now);
+        state.memoryPolicy().compact(pin(now), lagging(), now);
         return state.takeEffects();
     }
 
@@ -649,6 +650,10 @@ public final class ReplicatedLog {
 
     private long pin(long now) {
         return leader == null ? CompactedPrefix.NO_PIN : leader.pin(now);
+    }
+
+    private LongStream lagging() {
+        return leader == null ? LongStream.empty() : leader.lagging();
     }
 
     private void endLeading() {

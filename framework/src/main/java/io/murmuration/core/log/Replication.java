@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,8 @@ final class Replication {
     private final Epoch epoch;
     private final TreeMap<Peer, Progress> followers = new TreeMap<>();
     private final WriteThrottle throttle;
+    /** The log's base when this leadership began. */
+    private final long firstBase;
     /** The number of incarnations tracked so far, by node name. */
     private final Map<String, Long> incarnations = new HashMap<>();
     /** Whether the group is quiescent. Idle followers then need no reminders, because Election notices restarts. */
@@ -65,6 +68,7 @@ final class Replication {
         this.state = state;
         this.epoch = epoch;
         this.term = epoch.term();
+        this.firstBase = state.tail().base().index();
         this.throttle = new WriteThrottle(state, followers.values(), now);
         // A node whose removal is not known to be committed may not have learned of it yet.
         addFollowers(state.decidedMembers(), now);
@@ -379,6 +383,13 @@ final class Replication {
             }
         }
         return pin;
+    }
+
+    /** The indexes after which the followers may lack entries. One that has not answered may lack all of them. */
+    LongStream lagging() {
+        return followers.values().stream()
+                .filter(each -> each.state() == Progress.State.PROBING || each.state() == Progress.State.REPLICATING)
+                .mapToLong(each -> Math.max(each.match(), firstBase));
     }
 
     /** If snapshots follow each other within a round trip, compaction would pass each one before its pull arrives. */

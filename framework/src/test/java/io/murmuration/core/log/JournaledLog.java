@@ -29,10 +29,16 @@ final class JournaledLog {
 
     private final List<StoreRecord> records = new ArrayList<>();
     private final JournalPrefix prefix = new JournalPrefix();
+    private final long tailBytes;
     private long commands;
 
     /** Leads term 1. Follower b acknowledges all that is written, and a is silent. */
     JournaledLog(int featureLevel) {
+        this(featureLevel, 0);
+    }
+
+    JournaledLog(int featureLevel, long tailBytes) {
+        this.tailBytes = tailBytes;
         records.add(new StoreRecord.Founded(
                 Logs.GATEWAY_ID, Logs.members("a", "b", "l").withFeatureLevel(featureLevel)));
         records.add(new StoreRecord.BallotCast(new Ballot(1, null)));
@@ -49,7 +55,7 @@ final class JournaledLog {
     }
 
     private ReplicatedLog recovered() {
-        return new ReplicatedLog(Logs.peer("l"), new LogSettings(Logs.T, HEAP_BYTES, 0), replay());
+        return new ReplicatedLog(Logs.peer("l"), new LogSettings(Logs.T, HEAP_BYTES, tailBytes), replay());
     }
 
     void restart() {
@@ -65,7 +71,7 @@ final class JournaledLog {
         for (int i = 0; i < count; i++) {
             perform(log.propose(Logs.GATEWAY, Logs.propose(++commands, bytes, commands), new Moment(now, 1)));
             perform(log.flush(now));
-            from("b", new LogRpc.Matched(1, Long.MAX_VALUE, log.last().index()));
+            from("b", new LogRpc.Matched(log.fence(), Long.MAX_VALUE, log.last().index()));
         }
     }
 

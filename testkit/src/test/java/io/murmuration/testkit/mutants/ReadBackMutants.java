@@ -6,6 +6,7 @@ import java.util.List;
 final class ReadBackMutants {
     private static final String SOURCE = "log read-back";
     private static final String TEST = "io.murmuration.core.log.LogReadBackTest#";
+    private static final String ABSENT = "io.murmuration.core.log.AbsentFollowerTest#";
     private static final String RANGES =
             "io.murmuration.core.model.storage.JournalRangeTest#theOutlineAndTheReadsGiveTheWholeLog";
 
@@ -74,6 +75,12 @@ final class ReadBackMutants {
                 Mutant.of("refill ends after one round", SOURCE, "under load it restarts for ever")
                         .patch("core/log/Refill.java", "if (caughtUp ||", "if (true ||")
                         .caughtByUnitTest(TEST + "entriesAreRetainedUntilTheFollowerHasCaughtUpWithTheLoad"),
+                Mutant.of("absent follower gets no tail", SOURCE, "a restart under load downloads every table")
+                        .patch("core/log/LogMemoryPolicy.java", "tailFor(lagging)", "0")
+                        .caughtByUnitTest(ABSENT + "itsEntriesOutlastTheRoutineTailUntilItHasThem"),
+                Mutant.of("new leader keeps no tail", SOURCE, "the previous one downloads its table after a restart")
+                        .patch("core/log/Replication.java", "Math.max(each.match(), firstBase)", "each.match()")
+                        .caughtByUnitTest(ABSENT + "aNewLeaderKeepsItsWholeLogForAFollowerThatHasNotAnswered"),
                 Mutant.of("retention has no limit", SOURCE, "a slow member fills the leader's disk")
                         .patch("core/log/Replication.java", "if (pin >= floor)", "if (true)")
                         .caughtByUnitTest(TEST + "beyondTheDiskLimitTheFollowerLosesItsEntriesAndWritesGoOn"),
