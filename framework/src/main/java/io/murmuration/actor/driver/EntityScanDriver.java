@@ -38,6 +38,12 @@ import org.jspecify.annotations.Nullable;
 final class EntityScanDriver {
     private static final long RESCAN_PAUSE_NANOS = 5_000_000_000L;
 
+    /** A replica that applies an older result is catching up. */
+    private static final long BEHIND_MILLIS = 2_000;
+
+    /** For how long after getting a state it may pause the scans. It may stay behind, or its clock may be wrong. */
+    private static final long CATCH_UP_NANOS_MAX = 120_000_000_000L;
+
     private final ReplicaId replica;
     private final Machine<?> core;
     private final ReplicaHost host;
@@ -50,6 +56,8 @@ final class EntityScanDriver {
     private Members membersBeforeRestart = Members.NONE;
     private @Nullable EntityScan scan;
     private long scannedIndex;
+    private long startedAt;
+    private boolean hadTurn;
     private boolean listed;
     private long sliceAt = Deadline.NEVER;
     private long reportAt = Deadline.NEVER;
@@ -89,6 +97,8 @@ final class EntityScanDriver {
     void start() {
         stop();
         previous = "";
+        startedAt = host.nanos();
+        hadTurn = false;
         rescanAt = Deadline.after(host.nanos(), 0);
         List<String> suspects = found.keys();
         EntityScans.Suspects left = node.takeSuspects(replica.group());
@@ -159,6 +169,11 @@ final class EntityScanDriver {
     /** A result from before this start may be of an earlier release, even if its description is the same. */
     private void applied(Change result) {
         lastResult = result.meta().index();
+        if ((scan != null || values.isRunning())
+                && host.nanos() - startedAt < CATCH_UP_NANOS_MAX
+                && host.millis() - result.meta().time().toEpochMilli() > BEHIND_MILLIS) {
+            node.pause(host.nanos());
+        }
         if (core.isReplaying() || replayed) {
             replayed = true;
             return;
@@ -205,8 +220,13 @@ final class EntityScanDriver {
         }
         EntityScan running = scan;
         if (running != null && Deadline.due(sliceAt, host.nanos())) {
-            sliceAt = Deadline.NEVER;
-            background.execute(() -> runSlice(running));
+            if (hadTurn && node.isPaused(host.nanos())) {
+                sliceAt = node.nextTurn(host.nanos());
+            } else {
+                hadTurn = true;
+                sliceAt = Deadline.NEVER;
+                background.execute(() -> runSlice(running));
+            }
         }
         if (Deadline.due(reportAt, host.nanos())) {
             report();
@@ -310,6 +330,7 @@ final class EntityScanDriver {
 
     /** Begins a running scan again, because it would keep the files from before a compaction for minutes. */
     void leaveOldFiles() {
+        values.leaveOldFiles();
         if (scan != null) {
             start();
         }

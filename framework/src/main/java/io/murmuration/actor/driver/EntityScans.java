@@ -23,6 +23,8 @@ public final class EntityScans {
     /** Neither class loading nor one GC pause may delay the scans for long. */
     private static final long OVERRUN_NANOS_MAX = 100_000_000;
 
+    private static final long PAUSE_NANOS = 1_000_000_000;
+
     /** The keys that a replica could not read when a fold stopped it, and the members to report them to. */
     record Suspects(UUID group, List<String> keys, Members members) {}
 
@@ -33,6 +35,18 @@ public final class EntityScans {
     private final Map<String, Suspects> suspects = new HashMap<>();
 
     private long freeAt = Deadline.NEVER;
+    private volatile long pausedUntil = Deadline.NEVER;
+
+    /** A replica is catching up. Under load, a fifth of a core may be all that the node has to spare for that. */
+    void pause(long now) {
+        pausedUntil = Deadline.after(now, PAUSE_NANOS);
+    }
+
+    /** Whether a scan skips its turn, unless that is its first. A small table thus never waits. */
+    boolean isPaused(long now) {
+        long until = pausedUntil;
+        return until != Deadline.NEVER && !Deadline.due(until, now);
+    }
 
     /** Reserves the next turn, and returns when it begins. */
     synchronized long nextTurn(long now) {

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches a replica for {@link UnreadableValues} in the background, and lists it as scanning meanwhile. The events
- * take turns with the node's other scans. Not thread-safe.
+ * Searches a replica for {@link UnreadableValues} in the background, and lists it as scanning meanwhile. Rows and
+ * events take turns with the node's other scans. Not thread-safe.
  */
 final class ValueCheckDriver {
     private final String group;
@@ -25,6 +25,7 @@ final class ValueCheckDriver {
     private volatile long current;
 
     private boolean running;
+    private boolean holdsFiles;
 
     /** Null while a job has it. */
     private @Nullable UnreadableValues found;
@@ -44,8 +45,16 @@ final class ValueCheckDriver {
         long number = abandon();
         Supplier<UnreadableValues> job = UnreadableValues.check(core, () -> current != number);
         setRunning(job != null);
+        holdsFiles = running;
         if (job != null) {
             background.execute(() -> host.toMachine(new MachineMessage.Checked(number, job.get())));
+        }
+    }
+
+    /** Begins again if the check would keep the files from before a compaction. */
+    void leaveOldFiles() {
+        if (running && holdsFiles) {
+            start();
         }
     }
 
@@ -57,6 +66,9 @@ final class ValueCheckDriver {
     private long abandon() {
         long next = current + 1;
         current = next;
+        if (found != null) {
+            found.abandon();
+        }
         found = null;
         sliceAt = Deadline.NEVER;
         return next;
@@ -74,9 +86,11 @@ final class ValueCheckDriver {
     /** A job has ended. Returns whether its result is final. */
     boolean completes(MachineMessage.Checked message) {
         if (message.number() != current) {
+            message.result().abandon();
             return false;
         }
         found = message.result();
+        holdsFiles = found.holdsFiles();
         setRunning(!found.isComplete());
         sliceAt = running ? node.nextTurn(host.nanos()) : Deadline.NEVER;
         return !running;
@@ -88,6 +102,10 @@ final class ValueCheckDriver {
 
     void wake() {
         if (found != null && Deadline.due(sliceAt, host.nanos())) {
+            if (holdsFiles && node.isPaused(host.nanos())) {
+                sliceAt = node.nextTurn(host.nanos());
+                return;
+            }
             MachineMessage ended = new MachineMessage.Checked(current, found);
             Consumer<BooleanSupplier> slice = found.nextSlice(core);
             found = null;

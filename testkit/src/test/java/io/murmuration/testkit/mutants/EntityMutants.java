@@ -24,6 +24,15 @@ final class EntityMutants {
                 Mutant.of("scan ends after one slice", SOURCE, "an unreadable entity goes unreported")
                         .patch(driver, "if (slice.ended()) {", "if (true) {")
                         .caughtByUnitTest(test + "aReplicaIsReadyBeforeItsScanAndThenNamesTheEntity"),
+                Mutant.of("value check ends after one slice", SOURCE, "an unreadable timer goes unreported")
+                        .patch("core/apply/leader/UnreadableValues.java", "!holdsFiles() &&", "")
+                        .caughtByUnitTest(test + "manyTimersAreCheckedInTurns"),
+                Mutant.of("scan never paused", SOURCE, "it takes the CPU that a catch-up needs")
+                        .patch(driver, "node.pause(host.nanos());", "")
+                        .caughtByUnitTest(test + "scansPauseUntilTheReplicaHasCaughtUp"),
+                Mutant.of("scan paused for ever", SOURCE, "a node with a wrong clock holds up a rollout")
+                        .patch(driver, "&& host.nanos() - startedAt < CATCH_UP_NANOS_MAX", "")
+                        .caughtByUnitTest(test + "aReplicaThatStaysBehindIsScannedAllTheSame"),
                 Mutant.of("unreadable entity not withheld", SOURCE, "one entity takes a follower's state away")
                         .patch(ROWS, "context.guard().beforeRead().accept(text);", "")
                         .caughtByUnitTest(test + "theLeaderRefusesOnlyWhatAFollowerCannotRead"),

@@ -46,6 +46,7 @@ public final class UnreadableValues {
     private final UnreadableRows timerRows = new UnreadableRows();
     private final UnreadableRows effectRows = new UnreadableRows();
     private final UnreadableRows keyRows = new UnreadableRows();
+    private @Nullable ValueRows rows;
     private @Nullable EventScan events;
     private String example = "";
 
@@ -88,7 +89,7 @@ public final class UnreadableValues {
 
     /**
      * Returns a job that checks the Machine's values and may run on any thread, or null if there are none. It leaves
-     * the events to {@link #nextSlice}.
+     * the events, and the rows after a first slice, to {@link #nextSlice}.
      */
     public static @Nullable Supplier<UnreadableValues> check(Machine<?> core, BooleanSupplier cancelled) {
         ManagedTables tables = core.appliedState().managed();
@@ -104,25 +105,42 @@ public final class UnreadableValues {
         if (counters == null) {
             return () -> found.search(state, blueprint.machine(), blueprint.codec(), cancelled);
         }
-        ValueRows rows =
-                new ValueRows(Objects.requireNonNull(core.appliedState().table()), counters);
+        found.rows = new ValueRows(Objects.requireNonNull(core.appliedState().table()), counters);
+        Consumer<BooleanSupplier> first = found.nextSlice(core);
         return () -> {
-            rows.forEach(row -> found.checkRow(row, blueprint.machine(), blueprint.codec()), cancelled);
+            first.accept(cancelled);
             return found;
         };
     }
 
-    /** Whether all events have been checked too. */
+    /** Whether all rows and events have been checked too. */
     public boolean isComplete() {
-        return events == null || events.hasEnded();
+        return !holdsFiles() && (events == null || events.hasEnded());
     }
 
-    /** Returns a job that checks events until its time is up. It must run once, on any thread. */
+    /** Whether rows are left, for which it keeps the table's files. */
+    public boolean holdsFiles() {
+        return rows != null && !rows.hasEnded();
+    }
+
+    /** Gives up the remaining rows. No job may be running. */
+    public void abandon() {
+        if (rows != null) {
+            rows.close();
+        }
+    }
+
+    /** Returns a job that checks rows or events until its time is up. It must run once, on any thread. */
     public Consumer<BooleanSupplier> nextSlice(Machine<?> core) {
-        EventScan scan = Objects.requireNonNull(events);
-        RowCursor rows = scan.open(Objects.requireNonNull(core.appliedState().table()));
         Codec codec = core.blueprint().codec();
-        return timeIsUp -> scan.check(rows, event -> noted(event, whyNot(event, codec)), timeIsUp);
+        if (holdsFiles()) {
+            ValueRows left = Objects.requireNonNull(rows);
+            StateMachine<?> machine = core.blueprint().machine();
+            return timeIsUp -> left.readSlice(row -> checkRow(row, machine, codec), timeIsUp);
+        }
+        EventScan scan = Objects.requireNonNull(events);
+        RowCursor stored = scan.open(Objects.requireNonNull(core.appliedState().table()));
+        return timeIsUp -> scan.check(stored, event -> noted(event, whyNot(event, codec)), timeIsUp);
     }
 
     private void checkRow(Row row, StateMachine<?> machine, Codec codec) {

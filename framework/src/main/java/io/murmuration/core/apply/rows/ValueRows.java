@@ -7,6 +7,7 @@ import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -14,6 +15,8 @@ import java.util.function.Consumer;
 public final class ValueRows {
     /** Only the replies of the newest keys are read from the disk, which can hold hundreds of millions. */
     private static final long NEWEST_KEY_BYTES = 4 << 20;
+
+    private static final int SLICE_ROWS_MAX = 1_024;
 
     private final Map<RowKind, RowCursor> cursors = new EnumMap<>(RowKind.class);
 
@@ -26,20 +29,39 @@ public final class ValueRows {
         cursors.put(RowKind.KEY, table.unwatchedCursor(RowKind.KEY.key(position)));
     }
 
-    /** Must be called once. It ends early if the table fails, which the replica notices when it needs such a row. */
-    public void forEach(Consumer<Row> each, BooleanSupplier cancelled) {
+    /**
+     * Reads at least one row, if any is left. The rows end early if the table fails, which the replica notices when it
+     * needs such a row.
+     */
+    public void readSlice(Consumer<Row> each, BooleanSupplier timeIsUp) {
         try {
-            cursors.forEach((kind, cursor) -> {
-                for (Row row = cursor.next();
-                        row != null && kind.includes(row) && !cancelled.getAsBoolean();
-                        row = cursor.next()) {
-                    each.accept(row);
+            for (int left = SLICE_ROWS_MAX; left > 0 && !hasEnded(); left--) {
+                RowKind kind = cursors.keySet().iterator().next();
+                RowCursor cursor = Objects.requireNonNull(cursors.get(kind));
+                Row row = cursor.next();
+                if (row == null || !kind.includes(row)) {
+                    cursors.remove(kind);
+                    cursor.close();
+                    continue;
                 }
-            });
+                each.accept(row);
+                if (timeIsUp.getAsBoolean()) {
+                    return;
+                }
+            }
         } catch (TableFailed closedOrCorrupt) {
             // What was read until then is valid.
-        } finally {
-            cursors.values().forEach(RowCursor::close);
+            close();
         }
+    }
+
+    public boolean hasEnded() {
+        return cursors.isEmpty();
+    }
+
+    /** Releases the table's files before the end. */
+    public void close() {
+        cursors.values().forEach(RowCursor::close);
+        cursors.clear();
     }
 }

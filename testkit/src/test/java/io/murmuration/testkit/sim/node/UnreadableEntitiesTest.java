@@ -99,6 +99,7 @@ final class UnreadableEntitiesTest {
     private Members members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LATEST);
     private VoterTypes voters = VoterTypes.EQUAL;
     private long now;
+    private long wallMillis = 1;
 
     @Test
     void aReplicaIsReadyBeforeItsScanAndThenNamesTheEntity() {
@@ -108,7 +109,7 @@ final class UnreadableEntitiesTest {
 
         pass(30);
         assertThat(follower.finding()).isEmpty();
-        pass(30);
+        pass(270); // The entities take three turns, and their timers nine.
 
         assertThat(follower.finding()).contains("(count 1, first \"k9999\")", "Release 1 cannot read");
         assertThat(followersNode.running()).isEmpty();
@@ -131,6 +132,50 @@ final class UnreadableEntitiesTest {
             follower.commit(new Entry(new EntryId(index, 1), 5_000, new Payload.Tick()));
         }
         assertThat(follower.values().total()).isZero();
+    }
+
+    @Test
+    void manyTimersAreCheckedInTurns() {
+        Member follower = follower(STRICT, image(3_000, "k2999"::equals, UNREADABLE_TIMER));
+
+        pass(40);
+        assertThat(follower.values().timers()).isZero();
+        assertThat(followersNode.running()).containsExactly("g");
+        pass(40);
+
+        assertThat(follower.values().timers()).isOne();
+        assertThat(followersNode.running()).isEmpty();
+    }
+
+    @Test
+    void scansPauseUntilTheReplicaHasCaughtUp() {
+        Member follower = behindFor(10);
+        assertThat(follower.finding()).isEmpty();
+        assertThat(followersNode.running()).containsExactly("g");
+
+        pass(1_000);
+
+        assertThat(follower.finding()).contains("k999");
+    }
+
+    @Test
+    void aReplicaThatStaysBehindIsScannedAllTheSame() {
+        assertThat(behindFor(125).finding()).contains("k999");
+    }
+
+    /** A follower whose last entity is unreadable, and which has applied old results for so many seconds. */
+    private Member behindFor(int seconds) {
+        Image<?> image = image(5_000, "k999"::equals);
+        Member leader = leader(image);
+        Member follower = follower(STRICT, image);
+        follower.driver.receive(new MachineMessage.Committed(List.of(leader.describe()), false));
+        wallMillis = 60_000;
+        for (int n = 0; n < 2 * seconds; n++) {
+            follower.driver.receive(
+                    new MachineMessage.Committed(List.of(leader.commit(put(5_002L + n, "k0", 1))), false));
+            pass(500);
+        }
+        return follower;
     }
 
     @Test
@@ -336,13 +381,17 @@ final class UnreadableEntitiesTest {
 
     /** The state after one command for each of the entities k0, k1 and so on. */
     private Image<?> image(int entities, Predicate<String> negative) {
+        return image(entities, negative, -1);
+    }
+
+    private Image<?> image(int entities, Predicate<String> negative, int number) {
         Sessions.Table sessions =
                 new Sessions.Table(List.of(new Snapshot.Session(1, ID, "n1", 1, 0, List.of())), List.of());
         Machine<?> machine = Machine.restored(
                 new Blueprint<>("g", LEADER, folds, codec, MachineSettings.DEFAULT),
                 new Image<>(EntryId.NONE, members, LogTime.START, 0, 0, sessions, folds.initial()));
         for (int n = 0; n < entities; n++) {
-            machine.appliedState().fold(put(n + 1L, "k" + n, negative.test("k" + n) ? -1 : 1), null);
+            machine.appliedState().fold(put(n + 1L, "k" + n, negative.test("k" + n) ? number : 1), null);
         }
         return machine.appliedState().image();
     }
@@ -461,7 +510,7 @@ final class UnreadableEntitiesTest {
 
         @Override
         public long millis() {
-            return 1;
+            return wallMillis;
         }
 
         @Override
