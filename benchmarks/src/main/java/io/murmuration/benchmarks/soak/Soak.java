@@ -41,6 +41,12 @@ final class Soak implements Callable<Integer> {
     @Option(names = "--seconds", description = "The length of the load. It lasts longer if the faults do.")
     private int seconds = 3_600;
 
+    @Option(names = "--rate", description = "The commands per second, or 0 for 70%% of the measured capacity.")
+    private int rate;
+
+    @Option(names = "--key-seconds", description = "The time after which an idempotency key expires.")
+    private int keySeconds = 1_800;
+
     @Option(names = "--timers", description = "The permanent entities, each with a pending timer.")
     private int timers = 1_000_000;
 
@@ -68,7 +74,9 @@ final class Soak implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        requireWithin("--seconds", seconds, 10, 80_000); // Keys are retained for a day.
+        requireWithin("--seconds", seconds, 10, 80_000);
+        requireWithin("--rate", rate, 0, 1_000_000);
+        requireWithin("--key-seconds", keySeconds, 300, 86_400);
         requireWithin("--timers", timers, 1, 10_000_000);
         requireWithin("--shards", shards, 1, ShardedGroup.SHARDS_MAX);
         requireWithin("--timeout", timeout, 1, 120);
@@ -83,17 +91,20 @@ final class Soak implements Callable<Integer> {
 
         CounterCluster.Setup setup = options.setup(
                 List.of("-Xms256m", "-Xmx256m", "-XX:MetaspaceSize=128m", "-XX:+ExitOnOutOfMemoryError"), Map.of());
-        SoakRun.Plan plan = new SoakRun.Plan(seconds, timers, Duration.ofSeconds(timeout), System.nanoTime());
+        SoakRun.Plan plan = new SoakRun.Plan(
+                seconds, rate, timers, Duration.ofSeconds(timeout), Duration.ofSeconds(keySeconds), System.nanoTime());
         SoakVerdict verdict = new SoakVerdict();
         SoakReport report = new SoakReport(spec.commandLine().getOut());
         report.step(
-                "Starting three nodes with %d shards on %d cores and Java %s. Commands time out after %d s.",
-                shards, Runtime.getRuntime().availableProcessors(), Runtime.version(), timeout);
+                "Starting three nodes with %d shards on %d cores and Java %s. Commands time out after %d s,"
+                        + " and keys expire after %,d s.",
+                shards, Runtime.getRuntime().availableProcessors(), Runtime.version(), timeout, keySeconds);
         report.step(
                 "JVM options: %s. Settings: %s.",
                 String.join(" ", JvmOption.withDefaults(List.of(), setup.jvm())),
                 setup.settings().isEmpty() ? "the defaults" : setup.settings());
-        try (SoakCluster cluster = new SoakCluster(setup, shards, Duration.ofSeconds(Math.max(600, seconds / 2)))) {
+        try (SoakCluster cluster =
+                new SoakCluster(setup, shards, plan.keyTime(), Duration.ofSeconds(Math.max(600, seconds / 2)))) {
             try {
                 report.step("The logs are in %s.", cluster.logInto(directory));
                 new SoakRun(plan, cluster, cluster.start(), verdict, report).run();

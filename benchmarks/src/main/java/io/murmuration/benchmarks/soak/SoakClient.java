@@ -6,14 +6,15 @@ import io.murmuration.benchmarks.soak.SoakMachine.Deposit;
 import io.murmuration.benchmarks.soak.SoakMachine.Receipt;
 import io.murmuration.benchmarks.soak.SoakModel.Call;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -29,6 +30,8 @@ final class SoakClient {
     /** Bounds the client's memory, at about 2 KB each. */
     private static final int IN_FLIGHT_MAX = 250_000;
 
+    private static final Comparator<Acknowledged> OLDEST_FIRST =
+            (one, other) -> Long.signum(one.dueNanos() - other.dueNanos());
     private static final Executor LATER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
     private final BiFunction<String, Deposit, CompletionStage<Receipt>> service;
@@ -37,11 +40,12 @@ final class SoakClient {
     private final Duration timeout;
     private final AtomicInteger unresolved = new AtomicInteger();
     private final org.HdrHistogram.Recorder micros = new org.HdrHistogram.Recorder(2);
-    private final Queue<Acknowledged> kept = new ConcurrentLinkedQueue<>();
+    private final Queue<Acknowledged> kept = new PriorityBlockingQueue<>(1, OLDEST_FIRST);
+    private final AtomicInteger repeated = new AtomicInteger();
     private volatile boolean stopped;
 
-    /** A command to repeat at the end of the run. */
-    record Acknowledged(Call call, Receipt receipt) {}
+    /** A command to repeat before its key expires. */
+    record Acknowledged(Call call, Receipt receipt, long dueNanos) {}
 
     SoakClient(
             BiFunction<String, Deposit, CompletionStage<Receipt>> service,
@@ -73,7 +77,7 @@ final class SoakClient {
             } else {
                 micros.recordValue(nanos / 1_000);
                 if (keep) {
-                    kept.add(new Acknowledged(call, receipt));
+                    kept.add(new Acknowledged(call, receipt, dueNanos));
                 }
             }
         });
@@ -117,8 +121,22 @@ final class SoakClient {
         unresolved.decrementAndGet();
     }
 
+    /** Repeats and forgets the kept commands that were due before a time. One thread at a time may call it. */
+    void repeatDueBefore(long nanos) {
+        while (!kept.isEmpty() && kept.element().dueNanos() - nanos < 0) {
+            unresolved.incrementAndGet();
+            CompletionStage<?> unused =
+                    repeat(kept.remove()).whenComplete((receipt, failure) -> unresolved.decrementAndGet());
+        }
+    }
+
+    int repeated() {
+        return repeated.get();
+    }
+
     /** Checks that a repeat gets the outcome of the first application. */
     CompletionStage<?> repeat(Acknowledged first) {
+        repeated.incrementAndGet();
         return untilFinal(first.call()).whenComplete((receipt, failure) -> {
             boolean same = failure == null
                     ? receipt.equals(first.receipt())
@@ -167,7 +185,7 @@ final class SoakClient {
     }
 
     List<Acknowledged> kept() {
-        return List.copyOf(kept);
+        return kept.stream().sorted(OLDEST_FIRST).toList();
     }
 
     /** Returns the microseconds that each successful command of the load has taken, since the last call. */

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +38,7 @@ final class SoakCluster implements AutoCloseable {
     private final JvmCluster jvms;
     private final Setup setup;
     private final int shards;
+    private final Duration keyTime;
     private final Duration stepTimeout;
     private final List<JvmNode> nodes = new ArrayList<>();
     private final List<String> urls = new ArrayList<>();
@@ -46,10 +48,11 @@ final class SoakCluster implements AutoCloseable {
     private @Nullable MurmurationNode client;
     private volatile @Nullable String clientFailure;
 
-    SoakCluster(Setup setup, int shards, Duration stepTimeout) {
+    SoakCluster(Setup setup, int shards, Duration keyTime, Duration stepTimeout) {
         this.jvms = JvmCluster.createIn(setup.folder()).options();
         this.setup = setup;
         this.shards = shards;
+        this.keyTime = keyTime;
         this.stepTimeout = stepTimeout;
     }
 
@@ -70,6 +73,7 @@ final class SoakCluster implements AutoCloseable {
                     tokens.toString(),
                     "-Dpekko.management.http.port=" + port,
                     "-Dmurmuration.entities.storage=disk",
+                    "-D" + SoakNode.KEY_TIME + "=" + keyTime.toSeconds() + "s",
                     "-D" + SoakNode.SHARDS + "=" + shards);
             Path library = Files.createDirectory(jvms.folder(name + "-library"));
             nodes.add(jvms.node(name, SoakNode.class, arguments)
@@ -80,7 +84,7 @@ final class SoakCluster implements AutoCloseable {
                 NodeConfig.load(arguments(
                         CLIENT, "-Dmurmuration.bootstrap.storage=off", "-Dmurmuration.bootstrap.management=off")),
                 why -> clientFailure = why);
-        ShardedService service = client.client(SoakMachine.service(shards));
+        ShardedService service = client.client(SoakMachine.service(shards, keyTime));
         await("the creation of the shards", service.ready());
         for (JvmNode node : nodes) {
             awaitCaughtUp(node);
@@ -106,10 +110,10 @@ final class SoakCluster implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
-    /** Starts a killed node, and waits until it is a full member of every shard. */
+    /** Starts a killed node, and waits until its process answers. */
     void restart(JvmNode node) throws Exception {
         begin(node, "never");
-        awaitCaughtUp(node);
+        node.awaitReady(stepTimeout);
     }
 
     static void wipe(JvmNode node) throws IOException {
@@ -127,8 +131,13 @@ final class SoakCluster implements AutoCloseable {
 
     /** Repeats a request until it has the expected answer. */
     void awaitAnswer(JvmNode node, String request, long expected) throws Exception {
+        awaitAnswer(node, request, expected, () -> {});
+    }
+
+    void awaitAnswer(JvmNode node, String request, long expected, Runnable beforeEach) throws Exception {
         AtomicReference<String> last = new AtomicReference<>();
         until(() -> node.name() + " to answer \"" + request + "\" with " + expected + " instead of " + last, () -> {
+            beforeEach.run();
             last.set(ask(node, request));
             return String.valueOf(expected).equals(last.get());
         });
@@ -138,6 +147,13 @@ final class SoakCluster implements AutoCloseable {
         String answer = ask(node, request);
         check(!answer.startsWith("!"), node.name() + " failed at \"" + request + "\": " + answer);
         return Long.parseLong(answer);
+    }
+
+    /** Like {@link #number}, for a node that may be unable to answer yet. */
+    Optional<Long> numberIfKnown(JvmNode node, String request) {
+        return Optional.of(ask(node, request))
+                .filter(answer -> !answer.startsWith("!"))
+                .map(Long::valueOf);
     }
 
     private String ask(JvmNode node, String request) {

@@ -52,12 +52,12 @@ final class SoakMachine {
 
     record Accounts(Optional<String> next) implements Query<Page<Account>> {}
 
-    static ShardedGroup<Entities<Account>> service(int shards) {
+    static ShardedGroup<Entities<Account>> service(int shards, Duration keyTime) {
         return ShardedGroup.of(
-                SERVICE, machine(), ShardSettings.ofShards(shards).withReplicationFactor(3));
+                SERVICE, machine(keyTime), ShardSettings.ofShards(shards).withReplicationFactor(3));
     }
 
-    static StateMachine<Entities<Account>> machine() {
+    static StateMachine<Entities<Account>> machine(Duration keyTime) {
         return Entities.startingFrom(new Account(0, 0, ""), Change.class, Change::account)
                 .on(Deposit.class, SoakMachine::deposit)
                 .on(
@@ -72,6 +72,7 @@ final class SoakMachine {
                         Accounts.class,
                         query -> KeyRange.all().limitedTo(1_000).continuingAt(query.next()),
                         (page, query) -> page)
+                .retainingKeys(keyTime)
                 .build(Accounts.class);
     }
 

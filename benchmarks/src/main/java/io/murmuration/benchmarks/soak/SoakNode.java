@@ -4,10 +4,15 @@ import static io.murmuration.benchmarks.measure.Checks.check;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.typesafe.config.Config;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.murmuration.Indexed;
 import io.murmuration.Murmuration;
 import io.murmuration.Replica;
 import io.murmuration.ReplicaRole;
+import io.murmuration.Status;
 import io.murmuration.bootstrap.MurmurationNode;
 import io.murmuration.sharding.ShardedGroup;
 import io.murmuration.testkit.jvm.JvmChild;
@@ -17,22 +22,29 @@ import java.lang.management.MemoryType;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /** A member of the {@link Soak}. It answers each request with a number. */
 final class SoakNode {
     static final String SHARDS = "soak.shards";
+    static final String KEY_TIME = "soak.key-time";
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     /** The parent gives up sooner. */
     private static final Duration VERIFY_TIMEOUT = Duration.ofDays(1);
 
+    private static final String SNAPSHOTS = "murmuration.snapshots";
+
+    private final MeterRegistry meters = new SimpleMeterRegistry();
     private final MurmurationNode node;
     private final ShardedGroup<?> definition;
 
     private SoakNode(MurmurationNode node) {
         this.node = node;
-        this.definition = SoakMachine.service(node.system().settings().config().getInt(SHARDS));
+        Config config = node.system().settings().config();
+        this.definition = SoakMachine.service(config.getInt(SHARDS), config.getDuration(KEY_TIME));
+        meters.config().meterFilter(MeterFilter.denyUnless(id -> id.getName().equals(SNAPSHOTS)));
     }
 
     public static void main(String[] options) {
@@ -48,11 +60,15 @@ final class SoakNode {
         return switch (words[0]) {
             case "heap" -> completedFuture(survivingHeap());
             case "limit" -> completedFuture(containerLimit());
-            case "leaders" ->
-                sum(replica ->
-                        replica.status().thenApply(status -> status.replicaRole() == ReplicaRole.LEADER ? 1L : 0L));
-            case "timers" -> sum(replica -> replica.status().thenApply(status -> (long) status.timers()));
-            case "keys" -> sum(replica -> replica.status().thenApply(status -> (long) status.idempotencyKeys()));
+            case "leaders" -> total(status -> status.replicaRole() == ReplicaRole.LEADER ? 1 : 0);
+            case "timers" -> total(Status::timers);
+            case "keys" -> total(Status::idempotencyKeys);
+            case "recovered" -> total(status -> status.replicaRole() == ReplicaRole.RECOVERING ? 0 : 1);
+            case "last" -> total(Status::last);
+            case "applied" -> total(Status::applied);
+            case "snapshots" -> completedFuture(snapshots(words[1]));
+            case "compiling" ->
+                completedFuture(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
             case "caught-up" -> sum(SoakNode::caughtUp);
             case "verify" ->
                 replica(Integer.parseInt(words[1]))
@@ -77,6 +93,16 @@ final class SoakNode {
                     status.toString());
             return replica.readIndexed(state -> 1L, READ_TIMEOUT).thenApply(Indexed::value);
         });
+    }
+
+    private long snapshots(String result) {
+        Murmuration.get(node.system()).metrics().bindTo(meters);
+        return (long)
+                meters.get(SNAPSHOTS).tag("result", result).functionCounter().count();
+    }
+
+    private CompletionStage<Long> total(ToLongFunction<Status> figure) {
+        return sum(replica -> replica.status().thenApply(figure::applyAsLong));
     }
 
     private CompletionStage<Long> sum(Function<Replica<?>, CompletionStage<Long>> figure) {

@@ -63,6 +63,10 @@ final class SoakReport {
         return String.format(Locale.ROOT, "[%02d:%02d] %s", time.toMinutes(), time.toSecondsPart(), text);
     }
 
+    void figure(String text) {
+        figures.add(text);
+    }
+
     void fault(Span fault) {
         faults.add(fault);
     }

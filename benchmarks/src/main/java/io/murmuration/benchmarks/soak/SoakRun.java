@@ -33,6 +33,9 @@ final class SoakRun {
     private static final int SAMPLES = 720;
     private static final int REPEATED_MAX = 20_000;
 
+    /** A command is repeated this long before its key expires, and the key must be gone this long after. */
+    private static final Duration KEY_MARGIN = Duration.ofMinutes(3);
+
     /** A shorter load has time for only one restart. */
     private static final int LONG_RUN_SECONDS = 300;
 
@@ -47,8 +50,8 @@ final class SoakRun {
     /** When the load ends, in nanoseconds from its start. It is open until the last fault is over. */
     private volatile long loadNanos = Long.MAX_VALUE;
 
-    /** The load's length in seconds, the number of permanent accounts, and a command's timeout. */
-    record Plan(int seconds, int timers, Duration timeout, long seed) {}
+    /** {@code timers} counts the permanent accounts. A {@code rate} of 0 stands for a share of the capacity. */
+    record Plan(int seconds, int rate, int timers, Duration timeout, Duration keyTime, long seed) {}
 
     SoakRun(Plan plan, SoakCluster cluster, ShardedService service, SoakVerdict verdict, SoakReport report) {
         this.plan = plan;
@@ -70,6 +73,7 @@ final class SoakRun {
             SoakMonitor monitor = new SoakMonitor(cluster.nodes(), client, verdict);
             try {
                 load(rate, monitor);
+                auditKeys(rate);
                 audit();
                 compareKeyed();
                 cluster.requireRunning();
@@ -86,8 +90,8 @@ final class SoakRun {
         report.step("Warming up, and measuring the capacity.");
         closedLoop(time, () -> client.send(model.next()));
         double capacity = closedLoop(time, () -> client.send(model.next()));
-        long rate = (long) Math.ceil(LOAD_SHARE * capacity);
-        check(rate > 0, "No command succeeded while the capacity was measured.");
+        long rate = plan.rate() > 0 ? plan.rate() : (long) Math.ceil(LOAD_SHARE * capacity);
+        check(capacity > 0, "No command succeeded while the capacity was measured.");
         report.step(
                 "The capacity is %,.0f commands per second with %,d in flight. Offering %,d.",
                 capacity, IN_FLIGHT, rate);
@@ -124,11 +128,14 @@ final class SoakRun {
 
     private void offer(long rate) {
         long early = rate * earlySeconds();
-        long stride = Math.max(10, early / REPEATED_MAX);
+        long earlyStride = Math.max(10, early / REPEATED_MAX);
+        long lateStride = Math.max(100, rate * plan.seconds() / REPEATED_MAX);
+        long repeatAfter = plan.keyTime().minus(KEY_MARGIN).toNanos();
         AtomicLong offered = new AtomicLong();
         OpenLoop.pace(System.nanoTime(), rate, offset -> offset < loadNanos, due -> {
             long number = offered.getAndIncrement();
-            client.offer(due, number < early && number % stride == 0);
+            client.offer(due, number % (number < early ? earlyStride : lateStride) == 0);
+            client.repeatDueBefore(System.nanoTime() - repeatAfter);
         });
     }
 
@@ -144,7 +151,7 @@ final class SoakRun {
             fault("kill " + restarted.name(), monitor, () -> {
                 restarted.kill();
                 report.step("Killed %s.", restarted.name());
-                cluster.restart(restarted);
+                restart("Restart and catch-up", restarted);
                 report.step("%s has restarted and caught up.", restarted.name());
             });
             waitUntil(0.4 * plan.seconds(), monitor);
@@ -155,7 +162,7 @@ final class SoakRun {
             wiped.kill();
             SoakCluster.wipe(wiped);
             report.step("Killed %s, and deleted its data.", wiped.name());
-            cluster.restart(wiped);
+            restart("Restart and refill", wiped);
             report.step("%s is refilled, and votes in all shards.", wiped.name());
         });
 
@@ -164,6 +171,10 @@ final class SoakRun {
             report.step("Taking a backup.");
             report.step("The backup has %,d bytes.", cluster.backUp());
         });
+    }
+
+    private void restart(String name, JvmNode node) throws Exception {
+        new SoakRestart(cluster, node, report).run(name, service.definition().shards());
     }
 
     private JvmNode busiestLeader() throws InterruptedException {
@@ -195,12 +206,20 @@ final class SoakRun {
         }
     }
 
-    private void audit() throws Exception {
-        List<SoakClient.Acknowledged> early = client.kept();
-        check(!early.isEmpty(), "No command of the first " + earlySeconds() + " s succeeded.");
-        sendAll("the repeats of early commands", early.size(), number -> client.repeat(early.get(number)));
-        report.step("Repeated %,d commands of the first %d s with their keys.", early.size(), earlySeconds());
+    private void auditKeys(long rate) throws InterruptedException {
+        List<SoakClient.Acknowledged> left = client.kept();
+        sendAll("the repeats of commands", left.size(), number -> client.repeat(left.get(number)));
+        check(client.repeated() > 0, "None of the commands to repeat has succeeded.");
+        report.step("Repeated %,d commands with their keys.", client.repeated());
 
+        long seconds = plan.keyTime().plus(KEY_MARGIN).toSeconds();
+        long keys = cluster.number(cluster.nodes().get(0), "keys");
+        if (plan.seconds() >= seconds && keys > rate * seconds) {
+            verdict.violated("Keys did not expire", keys + " are left, more than were sent in " + seconds + " s.");
+        }
+    }
+
+    private void audit() throws Exception {
         long accounts = model.accounts();
         for (JvmNode node : cluster.nodes()) {
             cluster.awaitCaughtUp(node);

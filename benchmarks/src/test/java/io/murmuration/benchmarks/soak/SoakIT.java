@@ -34,6 +34,7 @@ final class SoakIT {
         assertThat(Files.readString(directory.resolve("report.html")))
                 .contains("The soak passed", ">kill and refill n", ">backup<", "late against early", "Keyed against")
                 .containsPattern("after [1-9][\\d,]* deletions and [1-9][\\d,]* timers")
+                .containsPattern("Restart and refill: \\d+ s.*Snapshots installed: \\d")
                 .doesNotContain("ABOVE the container limit");
         assertThat(data).isEmptyDirectory();
     }

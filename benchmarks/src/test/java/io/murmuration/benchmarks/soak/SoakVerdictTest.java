@@ -65,6 +65,20 @@ final class SoakVerdictTest {
         assertThat(model.accounts()).isEqualTo(accounts.size());
     }
 
+    @Test
+    void repeatsEachKeptCommandOnceWhenItIsOldEnough() {
+        SoakClient.Acknowledged oldest = client.kept().get(0);
+        replies.remove(oldest.call().key());
+        client.repeatDueBefore(oldest.dueNanos());
+        assertThat(problems()).isEmpty();
+
+        client.repeatDueBefore(System.nanoTime() + 1);
+
+        assertThat(client.repeated()).isEqualTo(1_998);
+        assertThat(client.kept()).isEmpty();
+        assertThat(problems()).startsWith("Early key did not deduplicate");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "LOSE, PLAIN, Wrong total",
