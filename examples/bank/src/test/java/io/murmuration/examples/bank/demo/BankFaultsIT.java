@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.murmuration.examples.bank.client.BankClient;
 import io.murmuration.examples.bank.client.Books;
 import io.murmuration.examples.bank.client.Call;
+import io.murmuration.examples.bank.client.NodeView;
 import io.murmuration.examples.bank.client.Reply;
 import io.murmuration.examples.bank.fleet.Fleet;
 import io.murmuration.examples.bank.fleet.NodeSpec;
@@ -128,9 +129,15 @@ class BankFaultsIT {
         pauseMillis = usual;
         // Otherwise the next kill would leave a bare majority.
         assertThat(Books.awaitApplied(fleet.node(node).url(), lastIndex(recorder.outcomes()), CAUGHT_UP_WITHIN))
-                .as(node)
+                .as(() -> describe(node))
                 .isTrue();
         return gap;
+    }
+
+    /** Shows whether a node is still starting, lacks entries, or has yet to apply them. */
+    private String describe(String late) {
+        return late + " has caught up, among "
+                + fleet.urls().stream().map(url -> NodeView.of(url, TRY)).toList();
     }
 
     /** Slows the clients, because at full speed they would starve the JVMs of CPU, especially one that is starting. */
@@ -276,7 +283,7 @@ class BankFaultsIT {
         assertThat(replay.accepted()).isGreaterThan(BETWEEN);
         for (NodeSpec node : fleet.nodes()) {
             assertThat(Books.awaitApplied(node.url(), replay.lastIndex(), CAUGHT_UP_WITHIN))
-                    .as(node.id())
+                    .as(() -> describe(node.id()))
                     .isTrue();
             assertThat(replay.differences(node.id(), Books.of(node.url()))).isEmpty();
         }
