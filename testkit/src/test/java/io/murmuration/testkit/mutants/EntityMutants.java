@@ -193,9 +193,7 @@ final class EntityMutants {
                         .caughtBy("TABLE_BOUNDED"),
                 Mutant.of("replay ignores its share", SOURCE, "a restart exhausts the heap")
                         .patch(MACHINE, "writeUncheckedChanges();", "")
-                        .withEntities("CRASH", "UPGRADE")
-                        .caughtBy("TABLE_BOUNDED")
-                        .from(45),
+                        .caughtByUnitTest(TEST + "aCheckedReplayStaysWithinASmallerShareWithoutASnapshot"),
                 Mutant.of("folds ignore the node's excess", SOURCE, "many shards exhaust the heap")
                         .patch(MACHINE, "!memory.admits(TableMemory.Use.CHANGES)", "count < 0")
                         .caughtByUnitTest(TEST + "foldsWaitWhileOtherGroupsExceedTheirShares"),
