@@ -24,6 +24,9 @@ final class FeedBenchmark implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
+    @Option(names = "--entities", description = "The entities, among which commands choose uniformly.")
+    private int entities = 100_000;
+
     @Option(names = "--warm-up", description = "Seconds of load on each side before it is measured.")
     private int warmUp = 35;
 
@@ -48,12 +51,12 @@ final class FeedBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (repeat < 1 || windowMillis < 1 || warmUp < 0) {
-            throw new ParameterException(spec.commandLine(), "Times and rounds must be positive.");
+        if (entities < 1 || repeat < 1 || windowMillis < 1 || warmUp < 0) {
+            throw new ParameterException(spec.commandLine(), "Entities, times and rounds must be positive.");
         }
         PrintWriter out = spec.commandLine().getOut();
         Ladder.run(options, List.of(Builds.OWN, Builds.OWN), repeat, windowMillis, ladder -> {
-            ladder.start(Service.single("disk+event", 100_000), Service.single("disk", 100_000));
+            ladder.start(Service.single("disk+event", entities), Service.single("disk", entities));
             ladder.warmUp("deposit 256", 2 * warmUp);
             List<Series> writes = ladder.measure("deposit 256");
             out.printf("Writes with one event against none%n%s%n", Series.HEAD);

@@ -57,7 +57,7 @@ final class ImportBenchmark implements Callable<Integer> {
         double large = importSeconds(rows);
         double small = importSeconds(rows / 10);
         Ladder.run(options, List.of(Builds.OWN), repeat, WINDOW_MILLIS, ladder -> {
-            ladder.start(Service.single("disk", 100_000));
+            ladder.start(Service.single("disk", Math.min(rows, 100_000)));
             ladder.warmUp("deposit 256", warmUp);
             print(large, small, ladder.measure("deposit 256").get(0).total().perSecond());
             ladder.stop();

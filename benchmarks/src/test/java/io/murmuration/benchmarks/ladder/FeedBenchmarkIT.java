@@ -12,7 +12,8 @@ final class FeedBenchmarkIT {
     @Test
     void printsEachComparison() {
         StringWriter out = new StringWriter();
-        int code = FeedBenchmark.run(new PrintWriter(out, true), "--warm-up=0", "--repeat=1", "--window=500");
+        int code = FeedBenchmark.run(
+                new PrintWriter(out, true), "--entities=1000", "--warm-up=0", "--repeat=1", "--window=500");
         assertThat(code).as(out.toString()).isZero();
         assertThat(out.toString())
                 .containsSubsequence(
