@@ -1,7 +1,5 @@
 package io.murmuration.machine.internal;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
@@ -92,7 +90,7 @@ final class SortKeys {
             return floating(((Number) value).doubleValue());
         }
         if (value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte) {
-            return decimal(BigDecimal.valueOf(((Number) value).longValue()));
+            return whole(((Number) value).longValue());
         }
         if (value instanceof BigInteger whole) {
             return decimal(new BigDecimal(whole));
@@ -115,15 +113,32 @@ final class SortKeys {
         if (Math.abs(exponent) > EXPONENT_MAX || number.precision() > BYTES_MAX) {
             throw new IllegalArgumentException("An indexed number may have 1,000 digits, and an exponent of 30,000.");
         }
-        byte[] digits =
-                number.stripTrailingZeros().unscaledValue().abs().toString().getBytes(US_ASCII);
-        byte[] size = ByteBuffer.allocate(Short.BYTES + digits.length + 1)
-                .putShort((short) (EXPONENT_BIAS + exponent))
-                .put(digits)
-                .array();
-        return number.signum() > 0
-                ? CellKeys.join(new byte[] {POSITIVE}, size)
-                : CellKeys.join(new byte[] {NEGATIVE}, CellKeys.inverted(size));
+        return nonZero(number.unscaledValue().toString(), number.scale());
+    }
+
+    private static byte[] whole(long number) {
+        return number == 0 ? new byte[] {ZERO} : nonZero(Long.toString(number), 0);
+    }
+
+    /**
+     * The sign, the exponent, the digits without trailing zeros, and 0. A negative number has the last three inverted.
+     */
+    private static byte[] nonZero(String unscaled, int scale) {
+        boolean negative = unscaled.charAt(0) == '-';
+        int start = negative ? 1 : 0;
+        int end = unscaled.length();
+        int exponent = EXPONENT_BIAS + end - start - scale;
+        while (unscaled.charAt(end - 1) == '0') {
+            end--;
+        }
+        ByteBuffer out =
+                ByteBuffer.allocate(2 + Short.BYTES + end - start).position(1).putShort((short) exponent);
+        for (int at = start; at < end; at++) {
+            out.put((byte) unscaled.charAt(at));
+        }
+        byte[] key = negative ? CellKeys.inverted(out.array()) : out.array();
+        key[0] = negative ? NEGATIVE : POSITIVE;
+        return key;
     }
 
     private static BigDecimal time(Object value) {
