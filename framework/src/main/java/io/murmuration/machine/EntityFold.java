@@ -48,7 +48,8 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
             EntityState<E> state, Kind kind, String key, @Nullable String former, C command, Meta meta) {
         EntitySchema<E> schema = state.schema();
         Kinds kinds = Kinds.of(schema);
-        EntityTable.Slot slot = kind.slot(state.table(), key);
+        Cells.Cell cell = kinds.arePlain() ? null : kind.cell(state.table(), key);
+        EntityTable.Slot slot = kind.slot(state.table(), key, cell);
         Object stored = slot.entity();
         E successor = former == null ? null : (E) stored;
         Object own = former == null ? stored : null;
@@ -94,8 +95,10 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         } else if (tracked && command instanceof Response<?, ?>) {
             rows.updateIncarnation(stored == null && after != null ? former : null);
         }
-        rows.reindexEntity(after, meta.version());
-        EntityTable.Slot current = rows.table() == state.table() ? slot : kind.slot(rows.table(), key);
+        if (cell != null) {
+            rows.reindexEntity(cell, after, meta.version());
+        }
+        EntityTable.Slot current = rows.table() == state.table() ? slot : kind.slot(rows.table(), key, cell);
         return new Applied<>(
                 state.with(current.with(after, meta.index())),
                 result.reply(),

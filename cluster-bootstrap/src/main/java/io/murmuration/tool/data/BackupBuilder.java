@@ -398,6 +398,7 @@ final class BackupBuilder implements Item.Sink, Closeable {
             StoredSchema schema =
                     source.with(application.schema(shard.start.version()).relations(), dropped);
             shard.cells.finish(schema);
+            shard.addLengthDigest();
             shard.keysHash += schema.text().hashCode();
         } else if (shard.cells != null) {
             shard.cells.finish();

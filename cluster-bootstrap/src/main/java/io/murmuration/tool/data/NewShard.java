@@ -2,6 +2,7 @@ package io.murmuration.tool.data;
 
 import io.murmuration.BackupInfo;
 import io.murmuration.actor.format.SnapshotFormat;
+import io.murmuration.core.apply.entities.LengthDigest;
 import io.murmuration.core.apply.feed.FeedLoader;
 import io.murmuration.core.apply.feed.FeedTable;
 import io.murmuration.core.apply.rows.RowFormat;
@@ -63,6 +64,7 @@ final class NewShard {
     private final Sorter rows;
     private final Application application;
     private final LongFunction<String> origins;
+    private final LengthDigest lengths = new LengthDigest();
     private long entities;
     private long rowBytes;
     private Item.@Nullable Owner lastRequired;
@@ -89,10 +91,17 @@ final class NewShard {
     void add(byte[] key, byte[] value) {
         rows.add(number, key, value, origin);
         keysHash += Arrays.hashCode(key);
+        lengths.add(key, value);
         if (isInTable(key)) {
             entities += Row.isEntity(key) ? 1 : 0;
             rowBytes += Row.size(key, value);
         }
+    }
+
+    /** Must follow the last cell. */
+    void addLengthDigest() {
+        Row digest = lengths.row();
+        add(digest.key(), digest.value());
     }
 
     void addState(EncodedState state) {

@@ -9,6 +9,7 @@ import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.Image;
 import io.murmuration.core.apply.MachineSettings;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.entities.LengthDigest;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.result.ResultWriter;
 import io.murmuration.core.model.Blocks;
@@ -225,7 +226,9 @@ final class FoldedService {
         return this;
     }
 
-    /** All entities, rows and index entries as they are stored, without each shard's catalogs and description. */
+    /**
+     * All entities, rows and index entries as they are stored, without each shard's catalogs, digest and description.
+     */
     Map<String, String> cells() {
         Map<String, String> all = new TreeMap<>();
         shards.forEach(state -> state.table()
@@ -234,6 +237,7 @@ final class FoldedService {
                         CellKeys.end(),
                         false,
                         cell -> (CellKeys.isBelowEntity(cell.key()) && cell.key()[2] == 2)
+                                || LengthDigest.isKey(cell.key())
                                 || Arrays.equals(cell.key(), StoredSchema.key())
                                 || all.put(new String(cell.key(), ISO_8859_1), new String(cell.stored(), ISO_8859_1))
                                         == null));

@@ -43,6 +43,7 @@ final class SchemaMoveTest extends DataFiles {
         assertThat(moved.shards).allSatisfy(shard -> {
             assertThat(shard.schema().isCurrent()).isTrue();
             assertThat(shard.schema().indices().maintained()).containsOnlyKeys("pages.text");
+            assertThat(shard.schema().lengthDigest()).isNotZero();
         });
 
         Path older = move(FIRST, filled(FIRST, 0, 6).backUp(next()), layout(0), asJson);

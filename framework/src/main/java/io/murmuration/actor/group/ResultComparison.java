@@ -50,7 +50,7 @@ final class ResultComparison {
             return;
         }
         PreparedEntry next = PreparedEntry.of(entry, state);
-        Change logged = ResultReader.read(evaluated.result(), next, state);
+        Change logged = new ResultReader(evaluated.result(), next, state).read();
         compared++;
         String difference;
         try {

@@ -122,12 +122,12 @@ public final class AppliedState<S> {
     /** The leader's own change is known, and needs no check against its release. */
     private void applyResult(
             PreparedEntry next, Payload.Evaluated logged, @Nullable Change known, @Nullable ReplyBatcher answers) {
-        Change change = known != null ? known : ResultReader.read(logged.result(), next, this);
+        ResultReader reader = known == null ? new ResultReader(logged.result(), next, this) : null;
+        Change change = known != null ? known : Objects.requireNonNull(reader).read();
         evaluator.showLoggedToObservers(change);
-        RowTable before = Objects.requireNonNull(table());
         applier.apply(next, change, answers);
-        if (known == null) {
-            SchemaEntries.checkResult(change, before, this);
+        if (reader != null) {
+            SchemaEntries.checkResult(change, reader::replaced, this);
         }
         received.accept(change);
     }

@@ -10,6 +10,7 @@ import io.murmuration.core.model.ClientRpc.Reply;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.internal.CellKeys;
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.SchemaChange;
 import io.murmuration.machine.internal.SchemaChange.Step;
@@ -21,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntFunction;
 
 /** Applies the entries that change the stored schema, and stops a release that would misread the state. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
@@ -106,7 +108,7 @@ public final class SchemaEntries {
     }
 
     /** Compares the values of a result that has just been applied with this release's tables and indices. */
-    static void checkResult(Change change, RowTable before, AppliedState<?> state) {
+    static void checkResult(Change change, IntFunction<Cells.Cell> replaced, AppliedState<?> state) {
         ReplicaSchema schema = Objects.requireNonNull(state.schema());
         for (int at = 0; at < change.edits().size(); at++) {
             RowTable.Edit edit = change.edits().get(at);
@@ -116,7 +118,7 @@ public final class SchemaEntries {
                 }
             }
         }
-        if (schema.findsMismatch(before, change.edits())) {
+        if (schema.findsMismatch(change.edits(), replaced)) {
             state.refreshRules();
         }
     }

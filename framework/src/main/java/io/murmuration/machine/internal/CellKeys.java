@@ -5,7 +5,6 @@ import static io.murmuration.machine.internal.KeyPrefixes.NO_ENTITY;
 import static io.murmuration.machine.internal.KeyPrefixes.OTHER_KIND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -105,6 +104,11 @@ public final class CellKeys {
                 || Space.STALE.includes(key);
     }
 
+    /** The key of the digest by which replicas recognize that their cells have equal lengths. */
+    public static byte[] lengthDigest() {
+        return Space.SCHEMA.key("lengths");
+    }
+
     /** Names an entity or a row for people. */
     public static String describe(byte[] key) {
         if (isEntity(key)) {
@@ -149,16 +153,41 @@ public final class CellKeys {
         return isOfFirstKind(key) ? name : name.substring(name.indexOf('/') + 1);
     }
 
+    /** The parts with which an index refers to a value: its entity, and for a row also its generation and key. */
+    static byte[] ownerParts(byte[] key) {
+        if (isEntity(key)) {
+            return isOfFirstKind(key) ? part(key) : part(entityIn(key));
+        }
+        return Arrays.copyOfRange(key, endOfPart(key, SPACE_BYTES), key.length);
+    }
+
+    /** The position after the part that begins at another. */
+    static int endOfPart(byte[] key, int start) {
+        int at = start;
+        while (key[at] != 0) {
+            at++;
+        }
+        return at + 1;
+    }
+
     static byte[] part(String text) {
         return part(utf8(text));
     }
 
     static byte[] part(byte[] bytes) {
-        return after(escaped(bytes));
+        return escaped(bytes, 1);
     }
 
     static byte[] escaped(byte[] bytes) {
-        byte[] out = new byte[2 * bytes.length];
+        return escaped(bytes, 0);
+    }
+
+    private static byte[] escaped(byte[] bytes, int trailingZeros) {
+        int size = bytes.length + trailingZeros;
+        for (byte each : bytes) {
+            size += each == 0 || each == 1 ? 1 : 0;
+        }
+        byte[] out = new byte[size];
         int length = 0;
         for (byte each : bytes) {
             if (each == 0 || each == 1) {
@@ -168,7 +197,7 @@ public final class CellKeys {
                 out[length++] = each;
             }
         }
-        return Arrays.copyOf(out, length);
+        return out;
     }
 
     /** Unlike {@link String#getBytes}, it keeps unpaired surrogates apart from question marks. */
@@ -209,11 +238,13 @@ public final class CellKeys {
         for (byte[] piece : pieces) {
             length += piece.length;
         }
-        ByteBuffer all = ByteBuffer.allocate(length);
+        byte[] all = new byte[length];
+        int at = 0;
         for (byte[] piece : pieces) {
-            all.put(piece);
+            System.arraycopy(piece, 0, all, at, piece.length);
+            at += piece.length;
         }
-        return all.array();
+        return all;
     }
 
     /** The lowest key above this one. */

@@ -32,10 +32,11 @@ final class CellWriter {
         this.version = version;
     }
 
-    /** It costs a read, so the usual path of a write does not ask. */
+    /** It may cost a read, so the usual path of a write does not ask. */
     boolean isDescribed() {
         if (described == null) {
-            described = StoredSchema.existsIn(cells);
+            CatalogCache cache = cells.rules().catalogs();
+            described = (cache != null && cache.isDescribed()) || StoredSchema.existsIn(cells);
         }
         return described;
     }
@@ -69,6 +70,11 @@ final class CellWriter {
         return catalogs.computeIfAbsent(relation.name(), name -> Catalog.read(cells, relation));
     }
 
+    private List<Catalog.Stored> indices(Relation relation) {
+        CatalogCache cache = cells.rules().catalogs();
+        return cache == null ? catalog(relation).indices() : cache.indicesOf(relation, this);
+    }
+
     void store(Relation relation, Catalog catalog) {
         if (!catalog.equals(catalogs.put(relation.name(), catalog))) {
             set(Space.CATALOG.key(relation.name()), catalog.text());
@@ -88,7 +94,11 @@ final class CellWriter {
 
     /** Updates the indices for a row or entity that is about to be replaced. */
     void reindex(Relation relation, Cell cell, @Nullable Object next) {
-        if (next != null && !catalog(relation).exists() && !cell.exists() && relation.isEmptyIn(cells)) {
+        if (next != null
+                && !cell.exists()
+                && indices(relation).isEmpty()
+                && !catalog(relation).exists()
+                && relation.isEmptyIn(cells)) {
             if (!isDescribed()) {
                 store(relation, Catalog.NONE.at(version, relation, true));
             } else if (relation.isTable()) {
@@ -96,7 +106,7 @@ final class CellWriter {
             }
         }
         Object before = null;
-        for (Catalog.Stored stored : catalog(relation).indices()) {
+        for (Catalog.Stored stored : indices(relation)) {
             if (!relation.indices().containsKey(stored.id()) && isDescribed()) {
                 continue; // A leader discards it before its first fold.
             }

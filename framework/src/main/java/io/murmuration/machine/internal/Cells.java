@@ -25,8 +25,25 @@ public interface Cells extends EntityTable {
         byte[] stored();
     }
 
+    /** A write in encoded form. */
+    interface Replacement {
+        /** The key, which must not be modified. */
+        byte[] key();
+
+        /** The length of the previous value, or 0 if there was none. */
+        int lengthBefore();
+
+        /** The new value; empty for a deletion, and null if the cell has stayed as it was. */
+        byte @Nullable [] value();
+    }
+
     /** Looks up a key. */
     Cell cell(byte[] key);
+
+    /** Saves the lookup of an entity of the first kind, whose cell has not changed since it was read. */
+    default Slot slot(String key, Cell known) {
+        return slot(key);
+    }
 
     /** Saves the lookup of a key that is known to have the same value as a cell. */
     default Cell twinOf(Cell cell, byte[] key) {

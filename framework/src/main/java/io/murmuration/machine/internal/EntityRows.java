@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class EntityRows implements Rows {
     private static final int READS_MAX = 10_000;
     private static final int WRITES_MAX = 1_000;
+    private static final int FOUND_MAX = 16;
     private static final int BYTES_MAX = 4 << 20;
     private static final int ROW_BYTES_MAX = 128 << 10;
 
@@ -45,8 +46,8 @@ public final class EntityRows implements Rows {
     private @Nullable CellWriter writer;
     private @Nullable Map<String, String> generations;
 
-    /** The row that was found last, unless something was written since. */
-    private @Nullable Cell found;
+    /** The rows that were found last, and have not been written since. */
+    private final List<Cell> found = new ArrayList<>(0);
 
     private @Nullable RuntimeException failure;
     private int reads;
@@ -131,8 +132,10 @@ public final class EntityRows implements Rows {
         return guarded(() -> {
             TableSpec<T> spec = (TableSpec<T>) table;
             Relation relation = own(spec.name());
-            Cell cell = Keys.isValid(key) ? cell(relation, key) : null;
-            found = cell;
+            Cell cell = Keys.isValid(key) ? take(relation, key) : null;
+            if (cell != null && found.add(cell) && found.size() > FOUND_MAX) {
+                found.remove(0);
+            }
             countRead(cell == null ? 0 : cell.stored().length);
             return cell != null && cell.exists() ? Optional.of(spec.type().cast(cell.value())) : Optional.empty();
         });
@@ -212,8 +215,7 @@ public final class EntityRows implements Rows {
 
     private boolean write(Relation table, String key, @Nullable Object row) {
         require(++writes, WRITES_MAX, "writes more than %,d rows");
-        int bytes = writer().setRow(table, cell(table, key), row);
-        found = null;
+        int bytes = writer().setRow(table, take(table, key), row);
         if (cells().isDryRun()) {
             if (bytes > ROW_BYTES_MAX) {
                 throw Refusals.of(String.format(
@@ -277,9 +279,15 @@ public final class EntityRows implements Rows {
         return table;
     }
 
-    private Cell cell(Relation table, String row) {
+    /** Removes a row from those that were found, or else reads it. */
+    private Cell take(Relation table, String row) {
         byte[] key = Space.ROW.key(table.name(), entity, generation(table), row);
-        return found != null && Arrays.equals(found.key(), key) ? found : cells().cell(key);
+        for (int at = 0; at < found.size(); at++) {
+            if (Arrays.equals(found.get(at).key(), key)) {
+                return found.remove(at);
+            }
+        }
+        return cells().cell(key);
     }
 
     private String generation(Relation table) {
@@ -307,11 +315,11 @@ public final class EntityRows implements Rows {
     }
 
     /** Updates the indices of the entity, which is about to be replaced, or deleted if {@code next} is null. */
-    public void reindexEntity(@Nullable Object next, int version) {
+    public void reindexEntity(Cell cell, @Nullable Object next, int version) {
         if (!kind.indices.isEmpty()
                 && kind.entities.hasCatalogIn(version)
                 && cells().rules().indexesEntities()) {
-            writer().reindex(kind.entities, cells().cell(CellKeys.entity(kind.name(), entity)), next);
+            writer().reindex(kind.entities, cell, next);
         }
     }
 

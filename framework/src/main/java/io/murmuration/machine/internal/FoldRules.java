@@ -3,6 +3,7 @@ package io.murmuration.machine.internal;
 import io.murmuration.machine.spi.EntityTable;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a group's feature level lets the folds of entities do. Replay depends on it.
@@ -11,19 +12,30 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * @param usesRows false in the fold of an activation, which has no dry run to enforce the limits of rows
  * @param keepsWork whether the rules of feature level 7 apply
  * @param mismatched the indices in which this replica has found a difference, which only queries and dry runs heed
+ * @param catalogs null unless the state belongs to a replica, which replaces its rules after each {@link SchemaChange}
  */
-public record FoldRules(boolean indexesEntities, boolean usesRows, boolean keepsWork, Set<String> mismatched) {
+public record FoldRules(
+        boolean indexesEntities,
+        boolean usesRows,
+        boolean keepsWork,
+        Set<String> mismatched,
+        @Nullable CatalogCache catalogs) {
     /** The rules of the highest level. */
     public static final FoldRules LATEST = new FoldRules(true, true, true);
 
     /** The rules of a level, for a state that belongs to no replica. */
     public FoldRules(boolean indexesEntities, boolean usesRows, boolean keepsWork) {
-        this(indexesEntities, usesRows, keepsWork, Set.of());
+        this(indexesEntities, usesRows, keepsWork, Set.of(), null);
     }
 
     /** The same rules on a replica. */
     public FoldRules onReplica(Set<String> found) {
-        return new FoldRules(indexesEntities, usesRows, keepsWork, new ConcurrentSkipListSet<>(found));
+        return new FoldRules(
+                indexesEntities,
+                usesRows,
+                keepsWork,
+                new ConcurrentSkipListSet<>(found),
+                keepsWork ? new CatalogCache() : null);
     }
 
     /** A read has met a difference, on any thread. On a replica, later ones are refused. */
@@ -41,6 +53,6 @@ public record FoldRules(boolean indexesEntities, boolean usesRows, boolean keeps
 
     /** The same rules for the fold of an activation. */
     public FoldRules withoutRows() {
-        return new FoldRules(indexesEntities, false, keepsWork, mismatched);
+        return new FoldRules(indexesEntities, false, keepsWork, mismatched, catalogs);
     }
 }

@@ -154,13 +154,24 @@ public final class IndexSpec<T, V> implements Index<T, V> {
             return List.of();
         }
         byte[] value = CellKeys.part(sortKey);
+        byte[] names = CellKeys.ownerParts(cell);
+        byte[] first = CellKeys.join(shared, value, names);
         if (table.isEmpty()) {
-            return List.of(CellKeys.join(shared, value, CellKeys.part(CellKeys.entityIn(cell))));
+            return List.of(first);
         }
-        List<String> parts = CellKeys.parts(cell);
-        byte[] owner = CellKeys.join(CellKeys.part(parts.get(1)), CellKeys.part(parts.get(2)));
-        byte[] row = CellKeys.part(parts.get(3));
-        return List.of(CellKeys.join(shared, value, owner, row), CellKeys.join(own, owner, value, row));
+        int row = CellKeys.endOfPart(names, CellKeys.endOfPart(names, 0));
+        return List.of(
+                first,
+                CellKeys.join(own, Arrays.copyOf(names, row), value, Arrays.copyOfRange(names, row, names.length)));
+    }
+
+    /** Whether a key is that of the first entry of a row or entity, with any sort key. */
+    boolean isEntryOf(byte[] key, byte[] cell) {
+        if (Arrays.mismatch(key, shared) != shared.length) {
+            return false;
+        }
+        byte[] names = CellKeys.ownerParts(cell);
+        return Arrays.equals(key, CellKeys.endOfPart(key, shared.length), key.length, names, 0, names.length);
     }
 
     /** The second entry of a row, given its first; null for any other key. */

@@ -35,7 +35,7 @@ public final class KeyPrefixes {
      * current one. See {@link Incarnations}.
      */
     static final byte PENDING = 7;
-    /** The {@link StoredSchema}. */
+    /** The {@link StoredSchema}. With a name, the {@link PendingUpgrade} or {@link CellKeys#lengthDigest}. */
     static final byte SCHEMA = 8;
     /** An index, to why its build is blocked or it is invalid. */
     static final byte PROBLEM = 9;

@@ -105,12 +105,24 @@ public final class Kind {
     }
 
     /** Looks up an entity by its valid key. */
-    public EntityTable.Slot slot(EntityTable table, String entity) {
-        if (name.isEmpty()) {
-            return table.slot(entity);
+    public Cell cell(EntityTable table, String entity) {
+        if (!name.isEmpty()) {
+            ((Cells) table).requireOnAllMembers(entities.name());
         }
-        ((Cells) table).requireOnAllMembers(entities.name());
-        return new CellSlot((Cells) table, ((Cells) table).cell(CellKeys.entity(name, entity)));
+        return ((Cells) table).cell(CellKeys.entity(name, entity));
+    }
+
+    /** Likewise, as a slot. */
+    public EntityTable.Slot slot(EntityTable table, String entity) {
+        return name.isEmpty() ? table.slot(entity) : slot(table, entity, cell(table, entity));
+    }
+
+    /** The place of an entity in a table that still has its cell, which is null if it has not been read. */
+    public EntityTable.Slot slot(EntityTable table, String entity, @Nullable Cell cell) {
+        if (cell == null) {
+            return slot(table, entity);
+        }
+        return name.isEmpty() ? ((Cells) table).slot(entity, cell) : new CellSlot((Cells) table, cell);
     }
 
     private record CellSlot(Cells cells, Cell cell) implements EntityTable.Slot {

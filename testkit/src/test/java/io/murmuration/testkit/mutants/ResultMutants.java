@@ -11,6 +11,7 @@ final class ResultMutants {
     private static final String WRITER = "core/apply/result/ResultWriter.java";
     private static final String READER = "core/apply/result/ResultReader.java";
     private static final String MAILBOX = "sharding/shard/MailboxChange.java";
+    private static final String SCHEMA_TEST = "io.murmuration.testkit.sim.node.StoredSchemaTest#";
 
     private ResultMutants() {}
 
@@ -33,6 +34,17 @@ final class ResultMutants {
                         .patch(READER, "Delta.apply(base,", "Delta.apply(java.util.Arrays.copyOf(base, 1 << 19),")
                         .withFaults(DICE + "UPGRADE")
                         .caughtBy("LOGGED_RESULT"),
+                Mutant.of("leader's lengths always used", SOURCE, "a follower's snapshot has the wrong size")
+                        .patch(READER, "in.number() == lengthDigest()", "in.number() != 0")
+                        .caughtByUnitTest(
+                                SCHEMA_TEST + "aFollowerThatHadOtherCellsBeforeTheFirstResultIgnoresTheLeadersLengths"),
+                Mutant.of("digest of lengths misses a build", SOURCE, "a follower counts entries that it lacks")
+                        .patch("core/apply/schema/ReplicaSchema.java", "LengthDigest.extended(after, index)", "after")
+                        .caughtByUnitTest(SCHEMA_TEST + "aFollowerThatHasBuiltOtherEntriesIgnoresTheLeadersLengths"),
+                Mutant.of("new row logged as the replaced one", SOURCE, "a follower trusts an outdated entry")
+                        .patch(WRITER, "Delta.between(value, first)", "Delta.between(value, value)")
+                        .caughtByUnitTest(
+                                SCHEMA_TEST + "aFollowerNoticesThatAResultKeepsAnEntryThatItWouldMoveOrDelete"),
                 Mutant.of("result assembled across a gap", SOURCE, "a follower logs another result")
                         .patch("core/log/PieceAssembler.java", "nextClearBit(partial.held)", "length()")
                         .withFaults(DICE + "LOSS")

@@ -72,7 +72,7 @@ public final class EntityHash implements AutoCloseable {
                 if (CellKeys.isBelowEntity(row.key())) {
                     indices.add(row.key(), new String(row.value(), UTF_8));
                 }
-                if (schema == null || !IndexStates.isLocal(row.key())) {
+                if (schema == null || !(IndexStates.isLocal(row.key()) || LengthDigest.isKey(row.key()))) {
                     others.accept(row);
                 }
             }

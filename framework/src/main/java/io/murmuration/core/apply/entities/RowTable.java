@@ -98,24 +98,28 @@ public final class RowTable implements Cells, StoredRows {
      * @param entity null if the key has none
      * @param edit the same in encoded form
      * @param earlier the previous write of the same fold
+     * @param replaced the previous value, or null if that is large
      */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Write(
             String key,
             @Nullable Object entity,
             Edit edit,
-            @Nullable Write earlier) {}
+            @Nullable Write earlier,
+            byte @Nullable [] replaced) {
+        public Write {
+            replaced = edit.lengthBefore() > DECODED_BYTES_MAX ? null : replaced;
+        }
+    }
 
     /**
      * A write that an equal table can {@linkplain #applyEdit apply} without reading the disk.
      *
-     * @param lengthBefore the length of the value that it has replaced, or {@link #UNKNOWN}
+     * @param lengthBefore the length of the value that it has replaced
      * @param value null if the row has stayed as it was
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Edit(byte[] key, int lengthBefore, byte @Nullable [] value) {
-        /** The table finds the length itself, and may read the disk for that. */
-        public static final int UNKNOWN = -1;
-
+    public record Edit(byte[] key, int lengthBefore, byte @Nullable [] value) implements Cells.Replacement {
         /** The heap that it takes. */
         public long bytes() {
             return changeBytes(key, value == null ? Row.DELETED : value);
@@ -288,12 +292,20 @@ public final class RowTable implements Cells, StoredRows {
 
     @Override
     public Slot slot(String text) {
+        byte[] key = text.getBytes(UTF_8);
+        KeyTree.Node<byte[]> change = tree.find(key);
+        return slot(text, key, change != null ? Objects.requireNonNull(change.value()) : stored(key));
+    }
+
+    @Override
+    public Slot slot(String text, Cell known) {
+        return slot(text, known.key(), known.stored());
+    }
+
+    private Slot slot(String text, byte[] key, byte[] value) {
         if (context.guard() != null) {
             context.guard().beforeRead().accept(text);
         }
-        byte[] key = text.getBytes(UTF_8);
-        KeyTree.Node<byte[]> change = tree.find(key);
-        byte[] value = change != null ? Objects.requireNonNull(change.value()) : stored(key);
         used(value);
         return new Slot() {
             @Override
@@ -306,7 +318,7 @@ public final class RowTable implements Cells, StoredRows {
                 byte[] next = entity == null ? Row.DELETED : encode(text, entity);
                 used(next);
                 Edit edit = new Edit(key, value.length, Arrays.equals(value, next) ? null : next);
-                return applyEdit(edit, at).after(new Write(text, entity, edit, writeAt(at)));
+                return applyEdit(edit, at).after(new Write(text, entity, edit, writeAt(at), value));
             }
         };
     }
@@ -314,6 +326,11 @@ public final class RowTable implements Cells, StoredRows {
     @Override
     public Cell cell(byte[] key) {
         return new StoredCell(key, valueOf(key));
+    }
+
+    /** A cell whose value is known. */
+    public Cell cell(byte[] key, byte[] stored) {
+        return new StoredCell(key, stored);
     }
 
     @Override
@@ -370,7 +387,8 @@ public final class RowTable implements Cells, StoredRows {
             next = ((String) value).getBytes(UTF_8);
         }
         Edit edit = new Edit(key, cell.stored().length, Arrays.equals(cell.stored(), next) ? null : next);
-        return applyEdit(edit, at).after(new Write(new String(key, ISO_8859_1), value, edit, writeAt(at)));
+        return applyEdit(edit, at)
+                .after(new Write(new String(key, ISO_8859_1), value, edit, writeAt(at), cell.stored()));
     }
 
     @Override
@@ -523,7 +541,7 @@ public final class RowTable implements Cells, StoredRows {
         KeyTree<byte[]> next = removes ? tree.without(key) : tree.with(key, after, at, found);
         KeyTree.Node<byte[]> replaced = removes ? tree.find(key) : found.node;
         // After a fold that was not reused, an equal entity may have other bytes here than in the dry run.
-        int before = replaced == null ? storedLength(edit) : Objects.requireNonNull(replaced.value()).length;
+        int before = replaced == null ? edit.lengthBefore() : Objects.requireNonNull(replaced.value()).length;
         int added = Integer.signum(after.length) - Integer.signum(before);
         long rows = Row.isEntity(key) ? size + added : size;
         long bytes = rowBytes + Row.size(key, after) - Row.size(key, before);
@@ -548,10 +566,6 @@ public final class RowTable implements Cells, StoredRows {
         public void accept(KeyTree.Node<byte[]> replaced) {
             node = replaced;
         }
-    }
-
-    private int storedLength(Edit edit) {
-        return edit.lengthBefore() == Edit.UNKNOWN ? usedIfLarge(stored(edit.key())).length : edit.lengthBefore();
     }
 
     private static long changeBytes(byte[] key, byte[] value) {

@@ -1,5 +1,6 @@
 package io.murmuration.core.apply.result;
 
+import io.murmuration.core.apply.entities.LengthDigest;
 import io.murmuration.core.apply.rows.RowOutput;
 import io.murmuration.machine.internal.LoggedWrapper;
 
@@ -53,6 +54,15 @@ final class Operations {
      * whose codes are lower, because a replica needs it before it looks the entry up.
      */
     static final int NEW_KEY = 13;
+
+    /** The leader's {@link LengthDigest}. A replica with another ignores what the leader says it has replaced. */
+    static final int LENGTH_DIGEST = 14;
+
+    /** Like {@link #PUT}, and then the length of the value that it replaces on the leader. */
+    static final int REPLACE = 15;
+
+    /** After a {@link #REPLACE}, the replaced value as a {@link Delta} from the new one, for the check of indices. */
+    static final int REPLACED_VALUE = 16;
 
     private Operations() {}
 }

@@ -16,11 +16,14 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.spi.EntityState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class ResultReader {
 
+    /** It keeps replaced values until they exceed this size. */
+    private static final int REPLACED_BYTES_MAX = 64 << 10;
+
     private final RowInput in;
     private final PreparedEntry next;
     private final AppliedState<?> state;
@@ -39,8 +45,14 @@ public final class ResultReader {
     /** On the leader, the same cells as its fold has read them. */
     private final @Nullable List<RowTable.Edit> evaluated;
 
-    private final List<RowTable.Edit> edits = new ArrayList<>(2);
+    private final List<RowTable.Edit> edits = new ArrayList<>(4);
     private final List<ManagedTables.Prepared> actions = new ArrayList<>(0);
+
+    /** What the edits replace, by their positions, as far as it has been read or logged. */
+    private final Map<Integer, byte[]> replaced = new HashMap<>();
+
+    private int replacedBytes;
+    private boolean hasLeadersLengths;
     private Object wrappers;
     private @Nullable Encoded command;
     private @Nullable String timer;
@@ -49,6 +61,11 @@ public final class ResultReader {
     /** Stands for the value of an action, which is stored as it was logged. */
     private enum Undecoded implements Command<Void> {
         VALUE
+    }
+
+    /** A reader for the result of the next entry. */
+    public ResultReader(byte[] result, PreparedEntry next, AppliedState<?> state) {
+        this(result, next, state, null);
     }
 
     ResultReader(byte[] result, PreparedEntry next, AppliedState<?> state, @Nullable List<RowTable.Edit> evaluated) {
@@ -65,21 +82,12 @@ public final class ResultReader {
     }
 
     /**
-     * Reads the result of the next entry.
+     * Reads the result, once.
      *
      * @throws FoldFailed if it has an unknown operation, or a delta from another value than this replica's
      * @throws Diverged if this replica takes the entry for a duplicate, or would fire another timer
      */
-    public static Change read(byte[] result, PreparedEntry next, AppliedState<?> state) {
-        return new ResultReader(result, next, state, null).read();
-    }
-
-    /** Whether the leader has found no row for the entry's idempotency key. */
-    public static boolean hasNewKey(byte[] result) {
-        return result.length > 0 && result[0] == Operations.NEW_KEY;
-    }
-
-    Change read() {
+    public Change read() {
         Reply reply = RowFormat.reply(in);
         for (int code = (int) in.number(); code != Operations.END; code = (int) in.number()) {
             readOperation(code);
@@ -92,9 +100,17 @@ public final class ResultReader {
         return Change.logged(state.evaluator().metaOf(next), command, wrappers, edits, reply, actions, contents);
     }
 
+    /** Whether the leader has found no row for the entry's idempotency key. */
+    public static boolean hasNewKey(byte[] result) {
+        return result.length > 0 && result[0] == Operations.NEW_KEY;
+    }
+
     private void readOperation(int code) {
         switch (code) {
             case Operations.PUT -> put(in.bytes(), in.bytes());
+            case Operations.LENGTH_DIGEST -> hasLeadersLengths = in.number() == lengthDigest();
+            case Operations.REPLACE -> replace(in.bytes(), in.bytes(), (int) in.number());
+            case Operations.REPLACED_VALUE -> keepLogged(in.bytes());
             case Operations.PATCH -> patch(in.bytes(), in.number(), in.bytes());
             case Operations.OWNER -> edits.add(new RowTable.Edit(in.bytes(), 0, null));
             case Operations.SCHEDULE ->
@@ -113,15 +129,53 @@ public final class ResultReader {
         }
     }
 
-    /** An equal value can have another length on each member, so the log does not say what it replaces. */
+    /** The cell before the edit at a position. It remains valid until the next entry is applied. */
+    public Cells.Cell replaced(int position) {
+        byte[] key = edits.get(position).key();
+        byte[] known = replaced.get(position);
+        return known == null ? table.cell(key) : table.cell(key, known);
+    }
+
+    private long lengthDigest() {
+        return Objects.requireNonNull(state.schema()).lengthDigest();
+    }
+
     private void put(byte[] key, byte[] value) {
-        int before = evaluated != null ? evaluated.get(edits.size()).lengthBefore() : RowTable.Edit.UNKNOWN;
+        add(key, evaluated != null ? evaluated.get(edits.size()).lengthBefore() : lookUp(key).length, value);
+    }
+
+    private void replace(byte[] key, byte[] value, int leadersLength) {
+        add(key, hasLeadersLengths ? leadersLength : lookUp(key).length, value);
+    }
+
+    private void add(byte[] key, int lengthBefore, byte[] value) {
         table.awaitDecodeMemory(value.length);
-        edits.add(new RowTable.Edit(key, before, value));
+        edits.add(new RowTable.Edit(key, lengthBefore, value));
+    }
+
+    /** Reads what the next edit replaces. */
+    private byte[] lookUp(byte[] key) {
+        byte[] value = table.valueOf(key);
+        keep(edits.size(), value);
+        return value;
+    }
+
+    private void keepLogged(byte[] delta) {
+        if (hasLeadersLengths && evaluated == null) {
+            int last = edits.size() - 1;
+            keep(last, Delta.apply(Objects.requireNonNull(edits.get(last).value()), delta));
+        }
+    }
+
+    private void keep(int position, byte[] value) {
+        if (replacedBytes < REPLACED_BYTES_MAX) {
+            replacedBytes += value.length;
+            replaced.put(position, value);
+        }
     }
 
     private void patch(byte[] key, long checksum, byte[] delta) {
-        byte[] base = table.valueOf(key);
+        byte[] base = lookUp(key);
         if (Delta.checksum(base) != checksum) {
             throw FoldFailed.otherBase(group(), next.index());
         }

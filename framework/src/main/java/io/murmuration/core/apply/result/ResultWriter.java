@@ -5,9 +5,11 @@ import io.murmuration.core.apply.Change;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.ManagedTables;
 import io.murmuration.core.apply.PreparedEntry;
+import io.murmuration.core.apply.entities.LengthDigest;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.rows.RowFormat;
 import io.murmuration.core.apply.rows.RowOutput;
+import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
@@ -19,6 +21,7 @@ import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.StateWrapper;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +42,11 @@ public final class ResultWriter {
 
     /** How many large cells it remembers. One that it has forgotten is logged whole once more. */
     private static final int CELLS_MAX = 1_024;
+
+    /** A result of this size gets no further replaced values, so followers read them. */
+    private static final int REPLACED_UNTIL_BYTES = 8 << 10;
+
+    private static final int FEW_EDITS = 8;
 
     private final AppliedState<?> state;
     private final Codec codec;
@@ -82,9 +90,7 @@ public final class ResultWriter {
             throw refusal(next, change, "The state cannot be stored. " + refused.getMessage());
         }
         writeOrigin(out, next, change);
-        for (int at = 0; at < edits.size(); at++) {
-            writeCell(out, edits.get(at));
-        }
+        writeCells(out, edits, change);
         if (next.keyed() != null || !change.actions().isEmpty()) {
             writeOwner(out, change.edits());
         }
@@ -132,6 +138,9 @@ public final class ResultWriter {
         if (all.size() == 1) {
             return all.get(0).value() == null ? List.of() : all;
         }
+        if (areFewAndDistinct(all)) {
+            return all;
+        }
         Map<ByteBuffer, RowTable.Edit> cells = new LinkedHashMap<>();
         for (RowTable.Edit edit : all) {
             if (edit.value() != null) {
@@ -142,6 +151,19 @@ public final class ResultWriter {
             }
         }
         return List.copyOf(cells.values());
+    }
+
+    /** Saves hashing the keys of an entity and its index entries. */
+    private static boolean areFewAndDistinct(List<RowTable.Edit> edits) {
+        boolean distinct = edits.size() <= FEW_EDITS;
+        for (int at = 0; distinct && at < edits.size(); at++) {
+            distinct = edits.get(at).value() != null;
+            for (int earlier = 0; distinct && earlier < at; earlier++) {
+                distinct =
+                        !Arrays.equals(edits.get(earlier).key(), edits.get(at).key());
+            }
+        }
+        return distinct;
     }
 
     private void writeOrigin(RowOutput out, PreparedEntry next, Change change) {
@@ -156,7 +178,47 @@ public final class ResultWriter {
         }
     }
 
-    private void writeCell(RowOutput out, RowTable.Edit edit) {
+    private void writeCells(RowOutput out, List<RowTable.Edit> edits, Change change) {
+        ReplicaSchema schema = Objects.requireNonNull(state.schema());
+        boolean hasDigest = !edits.isEmpty() && schema.lengthDigest() != LengthDigest.NONE;
+        if (hasDigest) {
+            out.number(Operations.LENGTH_DIGEST).number(schema.lengthDigest());
+        }
+        for (int at = 0; at < edits.size(); at++) {
+            RowTable.Edit edit = edits.get(at);
+            byte[] value = Objects.requireNonNull(edit.value());
+            if (writeDelta(out, edit)) {
+                continue;
+            }
+            out.number(hasDigest ? Operations.REPLACE : Operations.PUT)
+                    .bytes(edit.key())
+                    .bytes(value);
+            if (hasDigest) {
+                out.number(edit.lengthBefore());
+                if (out.size() < REPLACED_UNTIL_BYTES && isOnDisk() && schema.needsReplaced(edits, at)) {
+                    writeReplaced(out, edit.key(), value, change);
+                }
+            }
+        }
+    }
+
+    private boolean isOnDisk() {
+        return Objects.requireNonNull(state.table()).backing() != null;
+    }
+
+    private static void writeReplaced(RowOutput out, byte[] key, byte[] value, Change change) {
+        RowTable after = Objects.requireNonNull(change.fold().table());
+        byte[] first = null;
+        for (RowTable.Write write = after.writeAt(change.meta().index()); write != null; write = write.earlier()) {
+            first = Arrays.equals(write.edit().key(), key) ? write.replaced() : first;
+        }
+        if (first != null) {
+            out.number(Operations.REPLACED_VALUE).bytes(Delta.between(value, first));
+        }
+    }
+
+    /** Returns false if the value must be logged whole. */
+    private boolean writeDelta(RowOutput out, RowTable.Edit edit) {
         byte[] value = Objects.requireNonNull(edit.value());
         Long known = value.length < DELTA_BYTES_MIN ? null : remember(edit.key(), value);
         if (known != null) {
@@ -164,10 +226,10 @@ public final class ResultWriter {
             byte[] delta = Delta.checksum(base) == known ? Delta.between(base, value) : value;
             if (delta.length < value.length / 2) {
                 out.number(Operations.PATCH).bytes(edit.key()).number(known).bytes(delta);
-                return;
+                return true;
             }
         }
-        out.number(Operations.PUT).bytes(edit.key()).bytes(value);
+        return false;
     }
 
     /** Returns the checksum of the previous large value that was logged for the cell, or null. */

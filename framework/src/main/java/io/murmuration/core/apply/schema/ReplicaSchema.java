@@ -1,6 +1,7 @@
 package io.murmuration.core.apply.schema;
 
 import io.murmuration.core.apply.entities.EntityStore;
+import io.murmuration.core.apply.entities.LengthDigest;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.apply.feed.FeedRows;
 import io.murmuration.core.apply.feed.FeedTable;
@@ -9,6 +10,7 @@ import io.murmuration.core.model.MachineRpc.SchemaReport;
 import io.murmuration.core.model.text.Remedy;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.IndexEditCheck;
 import io.murmuration.machine.internal.IndexStates;
@@ -33,6 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +66,7 @@ public final class ReplicaSchema {
     private @Nullable List<String> undeclaredData;
 
     private @Nullable IndexEditCheck editCheck;
+    private @Nullable Long lengthDigest;
     private @Nullable FeedRows describedFeed;
 
     /** The relations that results have written under the present description. */
@@ -91,6 +95,7 @@ public final class ReplicaSchema {
     /** A snapshot has replaced the state. */
     public void restored(long index, int machineVersion) {
         restoredAt = index;
+        lengthDigest = null;
         mismatched.clear();
         resetAt.clear();
         undeclaredData = null;
@@ -112,7 +117,8 @@ public final class ReplicaSchema {
     /** Makes the result of {@link #evaluate} the current table. */
     public void apply(SchemaChange change, RowTable after, long index) {
         Set<String> reset = new HashSet<>(indices().maintained().keySet());
-        store.replace(after.withoutWrite());
+        store.replace(digested(change, after, index).withoutWrite());
+        lengthDigest = null;
         indices = null;
         reset.removeAll(indices().maintained().keySet());
         if (change.step() == Step.CLEAR && !indices().maintained().containsKey(change.target())) {
@@ -132,6 +138,21 @@ public final class ReplicaSchema {
         changes++;
     }
 
+    private RowTable digested(SchemaChange change, RowTable after, long index) {
+        if (lengthDigest() != LengthDigest.NONE) {
+            return LengthDigest.extended(after, index);
+        }
+        return change.step() == Step.DESCRIBE ? LengthDigest.begun(after, index) : after;
+    }
+
+    /** The state's {@link LengthDigest}. */
+    public long lengthDigest() {
+        if (lengthDigest == null) {
+            lengthDigest = LengthDigest.of(store.table());
+        }
+        return lengthDigest;
+    }
+
     /** Notes any index that the edits of a fold have marked. */
     public void written(List<RowTable.Edit> edits) {
         for (int at = 0; at < edits.size(); at++) {
@@ -146,24 +167,29 @@ public final class ReplicaSchema {
 
     /**
      * Compares the logged index entries of a result with this release's. Returns whether another index is mismatched.
+     *
+     * @param replaced returns the cell before the edit at a position
      */
-    public boolean findsMismatch(RowTable before, List<RowTable.Edit> edits) {
+    public boolean findsMismatch(List<RowTable.Edit> edits, IntFunction<Cells.Cell> replaced) {
         if (indices().maintained().isEmpty()) {
             return false;
         }
+        int known = mismatched.size();
+        editCheck().check(edits, replaced, store.table(), mismatched::add);
+        indices = mismatched.size() > known ? null : indices;
+        return indices == null;
+    }
+
+    /** Whether that comparison needs the value that the edit at a position replaces. */
+    public boolean needsReplaced(List<RowTable.Edit> edits, int position) {
+        return !indices().maintained().isEmpty() && editCheck().needsReplaced(edits, position);
+    }
+
+    private IndexEditCheck editCheck() {
         if (editCheck == null) {
             editCheck = new IndexEditCheck(kinds, store.table());
         }
-        int known = mismatched.size();
-        List<byte[]> keys = new ArrayList<>(edits.size());
-        for (RowTable.Edit edit : edits) {
-            if (edit.value() != null) {
-                keys.add(edit.key());
-            }
-        }
-        editCheck.check(before, store.table(), keys, mismatched::add);
-        indices = mismatched.size() > known ? null : indices;
-        return indices == null;
+        return editCheck;
     }
 
     /** The machine version that is active, but whose command has not been applied; otherwise null. */

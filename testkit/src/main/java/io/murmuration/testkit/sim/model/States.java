@@ -1,5 +1,6 @@
 package io.murmuration.testkit.sim.model;
 
+import io.murmuration.core.apply.entities.LengthDigest;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
@@ -100,7 +101,7 @@ public final class States {
         return next[0];
     }
 
-    /** The keys and values of some cells, in order. */
+    /** The keys and values of some cells, in order, without the digest in which replicas may differ. */
     public static List<Object> contents(Object state, Predicate<byte[]> keys) {
         List<Object> all = new ArrayList<>();
         cells(state)
@@ -108,7 +109,9 @@ public final class States {
                         new byte[0],
                         CellKeys.end(),
                         false,
-                        cell -> !keys.test(cell.key()) || all.add(List.of(ByteBuffer.wrap(cell.key()), cell.value())));
+                        cell -> LengthDigest.isKey(cell.key())
+                                || !keys.test(cell.key())
+                                || all.add(List.of(ByteBuffer.wrap(cell.key()), cell.value())));
         return all;
     }
 

@@ -3,9 +3,12 @@ package io.murmuration.testkit.sim.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.core.apply.AppliedState;
 import io.murmuration.core.apply.FoldFailed;
+import io.murmuration.core.apply.PreparedEntry;
 import io.murmuration.core.apply.entities.EntityScan;
 import io.murmuration.core.apply.entities.RowTable;
+import io.murmuration.core.apply.result.ResultReader;
 import io.murmuration.core.apply.schema.ReplicaSchema;
 import io.murmuration.core.apply.schema.SchemaFinding;
 import io.murmuration.core.model.Entry;
@@ -536,6 +539,48 @@ class StoredSchemaTest {
     void aFollowerNoticesThatAResultLeavesAnEntryOfItsOwnBuild() {
         assertNoticed("", LOWER);
         assertNoticed("ann", LOWER);
+    }
+
+    @Test
+    void aFollowerNoticesThatAResultKeepsAnEntryThatItWouldMoveOrDelete() {
+        start(teams(MEMBERS).index(LOWER), FeatureLevel.LATEST, 0);
+        join(0, "ann");
+        assertThat(followerDistrusts(MAIL)).isFalse();
+        join(0, "Ann");
+        assertThat(followerDistrusts(LOWER)).isFalse();
+        assertThat(followerDistrusts(MAIL)).isTrue();
+        assertThat(followerDistrusts(byMail(mail -> mail.equals("Ann") ? null : mail)))
+                .isTrue();
+    }
+
+    /** A wrong length would falsify the size of its snapshots. */
+    private void assertFollowerKnowsWhatItReplaces(EntityBuilder<?> release) {
+        Entry last = leader.log.remove(leader.log.size() - 1);
+        AppliedState<?> follower = leader.follower(release.build()).appliedState();
+        byte[] result = ((Payload.Evaluated) last.payload()).result();
+        assertThat(new ResultReader(result, PreparedEntry.of(last, follower), follower)
+                        .read()
+                        .edits())
+                .isNotEmpty()
+                .allSatisfy(
+                        edit -> assertThat(follower.table().valueOf(edit.key())).hasSize(edit.lengthBefore()));
+    }
+
+    @Test
+    void aFollowerThatHasBuiltOtherEntriesIgnoresTheLeadersLengths() {
+        start(leavable(), FeatureLevel.LATEST, 1);
+        deploy(leavable().index(MAIL));
+        join(0, "user0");
+        assertFollowerKnowsWhatItReplaces(leavable().index(LOWER));
+    }
+
+    @Test
+    void aFollowerThatHadOtherCellsBeforeTheFirstResultIgnoresTheLeadersLengths() {
+        start(leavable().index(MAIL), FeatureLevel.CHECKED_REPLAY, 1);
+        leader.commit(new Payload.MembersSet(leader.machine.members().withFeatureLevel(FeatureLevel.LATEST)));
+        leader.pass(1);
+        join(0, "user0");
+        assertFollowerKnowsWhatItReplaces(leavable().index(LOWER));
     }
 
     @Test
