@@ -27,7 +27,7 @@ final class IndexMutants {
                                 "stored.phase() == Catalog.Phase.COMPLETE")
                         .withFaults(TABLES + "UPGRADE")
                         .caughtBy("INDEX_MATCHES")
-                        .from(9),
+                        .from(12),
                 Mutant.of("build skips a row between steps", SOURCE, "a complete index lacks rows")
                         .patch("machine/internal/Catalog.java", "CellKeys.after(next.key())", "next.key()")
                         .withFaults(TABLES + "UPGRADE")
