@@ -119,12 +119,14 @@ public final class BusyGroups implements Extension {
 
     private synchronized void join(Member member) {
         busy++;
+        member.joined = true;
         waiting.remove(member); // A full batch does not wait for its turn.
         advance();
     }
 
     private synchronized void leave(Member member) {
         busy--;
+        member.joined = false;
         member.round.idle();
         roundsChanged();
         release(member);
@@ -198,6 +200,8 @@ public final class BusyGroups implements Extension {
         /** The tick after which it began to wait or was admitted. */
         private long since;
 
+        private boolean joined;
+
         Member(Runnable flush) {
             this.flush = flush;
             this.round = rounds.member(flush);
@@ -235,6 +239,11 @@ public final class BusyGroups implements Extension {
             }
             synchronized (BusyGroups.this) {
                 boolean waits = round.waits(count, now);
+                if (waits && !joined) {
+                    // It may stop or time out before it sends, and would then never give up its turn.
+                    release(this);
+                    advance();
+                }
                 roundsChanged();
                 return waits;
             }

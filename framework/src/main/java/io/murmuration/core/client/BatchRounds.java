@@ -10,7 +10,8 @@ import java.util.Set;
  * answered, and then leave together.
  *
  * <p>A round does not wait for a group that is distant, that is much slower than the fastest, or that has been silent
- * since an earlier round. A group that stalls without warning therefore prolongs one round, up to its time limit.
+ * since an earlier round. A group that stalls without warning therefore prolongs one round, up to its time limit. A
+ * single command of a group that has been idle for longer than any round does not wait.
  *
  * <p>It affects only when a command is sent. Holds at most two references per group. Not thread-safe.
  */
@@ -133,7 +134,8 @@ public final class BatchRounds {
 
         /** Whether these unsent commands wait. If so, the group is flushed when the round ends, and may then send. */
         public boolean waits(int commands, long now) {
-            if (!running || released || !trips.isNear()) {
+            boolean single = commands == 1 && inFlight == 0 && now - progressAt > limits.nanosMax();
+            if (!running || released || single || !trips.isNear()) {
                 return false;
             }
             commandsWaiting += commands - unsent;

@@ -14,6 +14,12 @@ final class TripEstimate {
     /** How much of a trip each command that the node has in flight can explain. */
     static final long COMMAND_NANOS = 250_000;
 
+    /** No load explains a whole period of longer trips, because distance too keeps many commands in flight. */
+    static final long EXPLAINED_NANOS_MAX = 15_000_000;
+
+    /** The first trips include class loading and connecting, so each replaces the one before. */
+    private static final int COLD_TRIPS = 3;
+
     /** The shortest trip is revised this often, because leaders and quorums move. */
     static final long PERIOD_NANOS = 10_000_000_000L;
 
@@ -21,15 +27,18 @@ final class TripEstimate {
     private long shortest = Long.MAX_VALUE;
     private long leastUnexplained = Long.MAX_VALUE;
     private long periodFrom;
+    private int trips;
 
     void add(long tripNanos, int commandsOfNode, long now) {
-        if (usual < 0) {
+        if (trips < COLD_TRIPS) {
+            trips++;
             usual = tripNanos;
             periodFrom = now;
         }
         usual += (tripNanos - usual) / 8;
         shortest = Math.min(shortest, tripNanos);
-        leastUnexplained = Math.min(leastUnexplained, tripNanos - commandsOfNode * COMMAND_NANOS);
+        boolean explained = tripNanos <= Math.min(commandsOfNode * COMMAND_NANOS, EXPLAINED_NANOS_MAX);
+        leastUnexplained = Math.min(leastUnexplained, explained ? 0 : tripNanos);
         if (now - periodFrom >= PERIOD_NANOS) {
             shortest = Math.max(shortest, leastUnexplained);
             leastUnexplained = Long.MAX_VALUE;

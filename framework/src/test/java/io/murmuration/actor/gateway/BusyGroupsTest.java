@@ -144,6 +144,20 @@ class BusyGroupsTest {
     }
 
     @Test
+    void aGroupThatWaitsForARoundHoldsNoTurn() {
+        sending("large", BusyGroups.WINDOW - 100);
+        inRound("a");
+        inRound("b");
+        Crowd stopping = member("c");
+        stopping.answered(1_000, 0, now);
+        assertThat(stopping.admits(100)).isTrue();
+
+        assertThat(stopping.awaitsRound(100, now)).isTrue();
+
+        assertThat(member("d").admits(1)).isTrue();
+    }
+
+    @Test
     void zeroDisablesRounds() {
         node = denseFrom(0);
         inRound("a");

@@ -112,15 +112,28 @@ class BatchRoundsTest {
 
     @Test
     void longTripsCountAsDistanceUnlessTheLoadExplainsThem() {
-        for (int commands : new int[] {200, 20}) {
-            TripEstimate trips = new TripEstimate();
-            trips.add(MILLI, 1, now);
-            for (int i = 0; i < 1_500; i++) {
-                now += 20 * MILLI;
-                trips.add(20 * MILLI, commands, now);
-            }
-            assertThat(trips.isNear()).isEqualTo(commands == 200);
-        }
+        assertThat(staysNear(10, 64)).isTrue();
+        assertThat(staysNear(10, 20)).isFalse();
+        assertThat(staysNear(20, 500)).isFalse();
+    }
+
+    @Test
+    void theSingleCommandOfAnIdleGroupDoesNotWait() {
+        now += 101 * MILLI;
+        send(a, b);
+
+        assertThat(c.waits(1, now)).isFalse();
+        assertThat(a.waits(1, now)).isTrue();
+    }
+
+    @Test
+    void aColdFirstTripIsForgotten() {
+        Member cold = group("cold", 500);
+        answer(cold);
+
+        send(a, cold);
+
+        assertThat(rounds.isRunning()).isTrue();
     }
 
     @Test
@@ -143,6 +156,16 @@ class BatchRoundsTest {
         answer(a, b);
         rounds.wake(now);
         assertThat(rounds.isRunning()).isFalse();
+    }
+
+    private boolean staysNear(long tripMillis, int commands) {
+        TripEstimate trips = new TripEstimate();
+        trips.add(MILLI, 1, now);
+        for (int i = 0; i < 3_000; i++) {
+            now += tripMillis * MILLI;
+            trips.add(tripMillis * MILLI, commands, now);
+        }
+        return trips.isNear();
     }
 
     private Member group(String name, long tripMillis) {
