@@ -41,7 +41,7 @@ final class QuiescenceMutants {
                 Mutant.of("quiescent leader ignores a silent node", QUIESCENCE, "the loss of a quorum is detected late")
                         .patch(LEADERSHIP, "leaveQuiescence(node, since, now); startRound(now);", "")
                         .amongGroups(GROUPS)
-                        .from(361)
+                        .from(377)
                         .caughtBy("WAKES"),
                 Mutant.of(
                                 "replica stop not announced",
