@@ -16,8 +16,10 @@ import java.util.function.Consumer;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
@@ -157,6 +159,16 @@ final class RocksDatabase implements TableEngine.Database {
     }
 
     @Override
+    public void bufferedRows(Consumer<Row> each) {
+        try (ReadOptions buffered = new ReadOptions().setReadTier(ReadTier.MEMTABLE_TIER);
+                RocksIterator rows = db.newIterator(buffered)) {
+            for (rows.seekToFirst(); rows.isValid(); rows.next()) {
+                each.accept(new Row(rows.key(), rows.value()));
+            }
+        }
+    }
+
+    @Override
     public boolean hasBufferRoom() {
         return sweeper.isAutomatic() && buffers.haveRoom(volume);
     }
@@ -248,8 +260,13 @@ final class RocksDatabase implements TableEngine.Database {
     }
 
     @Override
+    public boolean hasReplaced(Path checkpoint) throws IOException {
+        return CheckpointRenewal.isWorthwhile(checkpoint, db);
+    }
+
+    @Override
     public void renew(Path checkpoint, Path scratch) throws IOException {
-        if (!CheckpointRenewal.isWorthwhile(checkpoint, db)) {
+        if (!hasReplaced(checkpoint)) {
             return;
         }
         try (Checkpoint later = Checkpoint.create(db)) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +106,35 @@ final class WriteBuffersTest {
 
         await().atMost(Duration.ofSeconds(45)).until(() -> !table.isReclaiming());
         assertThat(table.diskBytes()).isLessThan(3_000);
+    }
+
+    @Test
+    void onlyTheLatestUnflushedRowsAreBuffered() {
+        table.write(List.of(new Row(new byte[] {2}, KEY)));
+        table.checkpoint();
+        table.tryWrite(row(5));
+        table.tryWrite(row(7));
+        List<Integer> lengths = new ArrayList<>();
+
+        table.bufferedRows(row -> lengths.add(row.value().length));
+
+        assertThat(lengths).containsExactly(7);
+    }
+
+    @Test
+    void aCheckpointKeepsTheFilesThatAreCompactedAfterASpill() {
+        byte[] noise = new byte[MIB];
+        new Random(1).nextBytes(noise);
+        table.write(List.of(new Row(KEY, noise)));
+        table.checkpoint();
+        table.tryWrite(row(1));
+        assertThat(table.keepsReplacedFiles()).isFalse();
+
+        table.compact();
+        assertThat(table.keepsReplacedFiles()).isTrue();
+
+        table.checkpoint();
+        assertThat(table.keepsReplacedFiles()).isFalse();
     }
 
     @Test

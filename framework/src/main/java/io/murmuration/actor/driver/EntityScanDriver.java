@@ -58,6 +58,7 @@ final class EntityScanDriver {
     private long scannedIndex;
     private long startedAt;
     private boolean hadTurn;
+    private boolean closedForPause;
     private boolean listed;
     private long sliceAt = Deadline.NEVER;
     private long reportAt = Deadline.NEVER;
@@ -99,6 +100,7 @@ final class EntityScanDriver {
         previous = "";
         startedAt = host.nanos();
         hadTurn = false;
+        closedForPause = false;
         rescanAt = Deadline.after(host.nanos(), 0);
         List<String> suspects = found.keys();
         EntityScans.Suspects left = node.takeSuspects(replica.group());
@@ -222,6 +224,12 @@ final class EntityScanDriver {
         if (running != null && Deadline.due(sliceAt, host.nanos())) {
             if (hadTurn && node.isPaused(host.nanos())) {
                 sliceAt = node.nextTurn(host.nanos());
+                if (!closedForPause && EntityScans.closesInPause(host.nanos() - startedAt)) {
+                    closedForPause = true;
+                    running.close();
+                }
+            } else if (closedForPause) {
+                restartAfterPause();
             } else {
                 hadTurn = true;
                 sliceAt = Deadline.NEVER;
@@ -231,6 +239,20 @@ final class EntityScanDriver {
         if (Deadline.due(reportAt, host.nanos())) {
             report();
         }
+    }
+
+    private void restartAfterPause() {
+        String known = sentence();
+        long firstStartedAt = startedAt;
+        // A rollout must not see a gap between the two scans.
+        node.began(replica.group());
+        try {
+            start();
+        } finally {
+            node.ended(replica.group());
+        }
+        startedAt = firstStartedAt;
+        previous = scan == null ? "" : known;
     }
 
     private void runSlice(EntityScan running) {

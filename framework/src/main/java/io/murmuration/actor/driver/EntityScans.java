@@ -24,6 +24,7 @@ public final class EntityScans {
     private static final long OVERRUN_NANOS_MAX = 100_000_000;
 
     private static final long PAUSE_NANOS = 1_000_000_000;
+    private static final long REPEATED_NANOS_MAX = 120_000_000_000L;
 
     /** The keys that a replica could not read when a fold stopped it, and the members to report them to. */
     record Suspects(UUID group, List<String> keys, Members members) {}
@@ -46,6 +47,14 @@ public final class EntityScans {
     boolean isPaused(long now) {
         long until = pausedUntil;
         return until != Deadline.NEVER && !Deadline.due(until, now);
+    }
+
+    /**
+     * Whether a paused scan closes its cursors and later begins again. Each cursor keeps a write buffer, which the
+     * catch-up needs. An older scan keeps its progress, so that a series of catch-ups cannot prevent its end.
+     */
+    static boolean closesInPause(long ageNanos) {
+        return ageNanos < REPEATED_NANOS_MAX;
     }
 
     /** Reserves the next turn, and returns when it begins. */

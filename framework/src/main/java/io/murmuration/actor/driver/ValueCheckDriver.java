@@ -26,6 +26,8 @@ final class ValueCheckDriver {
 
     private boolean running;
     private boolean holdsFiles;
+    private boolean closedForPause;
+    private long startedAt;
 
     /** Null while a job has it. */
     private @Nullable UnreadableValues found;
@@ -42,6 +44,12 @@ final class ValueCheckDriver {
 
     /** Replaces any check that runs. */
     void start() {
+        startedAt = host.nanos();
+        begin();
+    }
+
+    private void begin() {
+        closedForPause = false;
         long number = abandon();
         Supplier<UnreadableValues> job = UnreadableValues.check(core, () -> current != number);
         setRunning(job != null);
@@ -104,6 +112,14 @@ final class ValueCheckDriver {
         if (found != null && Deadline.due(sliceAt, host.nanos())) {
             if (holdsFiles && node.isPaused(host.nanos())) {
                 sliceAt = node.nextTurn(host.nanos());
+                if (EntityScans.closesInPause(host.nanos() - startedAt)) {
+                    closedForPause = true;
+                    found.abandon();
+                }
+                return;
+            }
+            if (closedForPause) {
+                begin();
                 return;
             }
             MachineMessage ended = new MachineMessage.Checked(current, found);

@@ -4,6 +4,8 @@ import io.murmuration.core.model.DiskLevel;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +37,8 @@ final class OpenTable implements TableFiles.Table {
     /** The checkpoint that has the same rows, or null. Guarded by {@link #writing}. */
     private @Nullable String checkpoint;
 
+    private volatile @Nullable String latestCheckpoint;
+
     /** {@code afterClose} receives {@link #closer}. */
     OpenTable(
             TableEngine.Database database,
@@ -44,6 +48,7 @@ final class OpenTable implements TableFiles.Table {
             Consumer<Runnable> afterClose) {
         this.database = database;
         this.checkpoint = checkpoint;
+        this.latestCheckpoint = checkpoint;
         this.directory = directory;
         this.reclaimer = new SpaceReclaimer(this, engine, checkpoint != null);
         this.afterClose = afterClose;
@@ -154,6 +159,27 @@ final class OpenTable implements TableFiles.Table {
         return whileOpen(() -> database.tryWrite(rows));
     }
 
+    @Override
+    public void bufferedRows(Consumer<Row> each) {
+        whileOpen(() -> {
+            database.bufferedRows(each);
+            return true;
+        });
+    }
+
+    @Override
+    public boolean keepsReplacedFiles() {
+        String name = latestCheckpoint;
+        lock.readLock().lock();
+        try {
+            return !closed && name != null && database.hasReplaced(directory.pathOf(name));
+        } catch (IOException | UncheckedIOException deleted) {
+            return false;
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
     private void setCheckpoint(@Nullable String name) {
         writing.lock();
         try {
@@ -184,6 +210,7 @@ final class OpenTable implements TableFiles.Table {
     public String checkpoint() {
         String name = use(directory::checkpoint);
         setCheckpoint(name);
+        latestCheckpoint = name;
         return name;
     }
 

@@ -5,6 +5,7 @@ import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Rows on disk, ordered by the unsigned bytes of their keys. It has no write-ahead log, so a crash may lose any write
@@ -25,6 +26,9 @@ public interface RowStore extends AutoCloseable {
 
     /** Like {@link #write}, if that needs no wait and no scarce space. After false, any of the rows may be written. */
     boolean tryWrite(List<Row> rows);
+
+    /** Passes on the live rows that are in no file yet. */
+    void bufferedRows(Consumer<Row> each);
 
     /**
      * Rewrites its files without deleted and overwritten rows, while other threads read and write.

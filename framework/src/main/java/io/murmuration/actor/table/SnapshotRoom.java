@@ -10,9 +10,6 @@ final class SnapshotRoom {
     /** For the manifests and options of a database and its checkpoint. */
     private static final long METADATA_BYTES = 256 << 10;
 
-    /** Assumed for the rows in the write buffer, which cannot be read apart from the others. */
-    private static final int COMPRESSION_RATIO = 4;
-
     private SnapshotRoom() {}
 
     /** Waits for compaction if that helps, and throws {@link Codec.CodecException} if the snapshot must not begin. */
@@ -28,8 +25,8 @@ final class SnapshotRoom {
                             + " delays compaction",
                     null);
         }
-        long room = files.freeBytes() - METADATA_BYTES - disk.spilledBytes() / COMPRESSION_RATIO;
-        if (canWait && room < table.changesBytes() && room < compressedBytes(table, disk.writtenIndex())) {
+        long room = files.freeBytes() - METADATA_BYTES;
+        if (canWait && room < table.changesBytes() + disk.spilledBytes() && room < compressedBytes(table, disk)) {
             throw noSpace();
         }
     }
@@ -40,11 +37,11 @@ final class SnapshotRoom {
     }
 
     /** It errs on the low side, because only a snapshot lets deletions free space. */
-    private static long compressedBytes(RowTable table, long writtenIndex) {
+    private static long compressedBytes(RowTable table, WorkingTable disk) {
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         byte[] discarded = new byte[8 << 10];
         try {
-            table.changesAfter(writtenIndex, row -> {
+            disk.unflushedRows(table, row -> {
                 for (byte[] part : new byte[][] {row.key(), row.value()}) {
                     deflater.setInput(part);
                     while (!deflater.needsInput()) {

@@ -166,6 +166,10 @@ public final class TableDirectory implements TableFiles {
         });
     }
 
+    Path pathOf(String source) {
+        return directory.resolve(source);
+    }
+
     @Override
     public File open(String file) {
         return perform(() -> {

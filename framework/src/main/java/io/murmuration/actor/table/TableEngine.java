@@ -45,6 +45,9 @@ public interface TableEngine extends AutoCloseable {
         /** Compacts a few files, if there is room. {@code rowBytes} is the size of the live rows. */
         Sweep sweep(long rowBytes);
 
+        /** Whether enough of a checkpoint's files have been compacted since to justify another. */
+        boolean hasReplaced(Path checkpoint) throws IOException;
+
         /**
          * Gives a checkpoint the current files, if that frees enough space. Nothing may have been written since that
          * checkpoint. It has the same rows at every moment, so a crash does no harm.

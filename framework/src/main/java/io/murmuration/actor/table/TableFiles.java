@@ -32,6 +32,9 @@ public interface TableFiles extends AutoCloseable {
         /** Whether space is short or {@link #reclaim} has work left, so that writes should await a checkpoint. */
         boolean isReclaiming();
 
+        /** Whether its latest checkpoint keeps files that have been compacted since. It never fails. */
+        boolean keepsReplacedFiles();
+
         /**
          * Called before a snapshot's writes. While space is short, it blocks until compaction has caught up with those
          * of the previous one, or cannot continue. Returns false if they must wait for a reader of old files.

@@ -128,6 +128,8 @@ final class WorkingTable implements Backing {
             bytes += BUFFERED_ROW_BYTES + row.key().length + row.value().length;
         }
         spilledBytes.addAndGet(bytes);
+        // The engine may flush this growth. Shrinkage counts only from its snapshot on, when a sweep can follow.
+        holds(Math.max(writtenRowBytes, changed.rowBytes()));
         writtenIndex = writingIndex;
         rewrites.spilled(rows, changesBytesMax());
         budget.spilled(changed.changesBytes());
@@ -143,6 +145,25 @@ final class WorkingTable implements Backing {
     public boolean isReclaiming() {
         TableFiles.Table open = table;
         return open != null && open.isReclaiming();
+    }
+
+    @Override
+    public boolean keepsReplacedFiles() {
+        TableFiles.Table open = table;
+        return open != null && open.keepsReplacedFiles();
+    }
+
+    /** Passes on the rows that a checkpoint of this table would add to the files, except for spilled deletions. */
+    void unflushedRows(RowTable changed, Consumer<Row> each) {
+        changed.changesAfter(writtenIndex, each);
+        TableFiles.Table open = table;
+        if (open != null) {
+            open.bufferedRows(row -> {
+                if (!changed.hasChangeAfter(writtenIndex, row.key())) {
+                    each.accept(row);
+                }
+            });
+        }
     }
 
     /** Records the size of the rows that have been opened, imported or written. */

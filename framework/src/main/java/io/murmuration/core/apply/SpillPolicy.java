@@ -18,13 +18,21 @@ final class SpillPolicy {
     /** Staggering leaves three quarters of this on average, which for all replicas is half of the engine's memory. */
     private static final int BUFFER_PER_HEAP = 4;
 
+    /** After this many reviews without a spill, a replica counts as idle. Reviews come with the heartbeats. */
+    private static final int QUIET_REVIEWS_MIN = 32;
+
+    private static final int QUIET_REVIEWS_MAX = 16 * QUIET_REVIEWS_MIN;
+
     private final SnapshotTrigger trigger;
 
     /** The size of the changes when the last spill was refused, or 0. */
     private long refusedBytes;
 
-    /** Whether rows have spilled since the last request. A snapshot that has failed would fail again. */
+    /** False from a request until a spill or a pause, because a snapshot that has just failed would fail again. */
     private boolean mayRequest;
+
+    private int quietReviews;
+    private int pauseReviews = QUIET_REVIEWS_MIN;
 
     SpillPolicy(SnapshotTrigger trigger) {
         this.trigger = trigger;
@@ -48,13 +56,23 @@ final class SpillPolicy {
         }
         boolean spilled = fits && disk.spill(table);
         refusedBytes = spilled ? 0 : bytes;
-        mayRequest |= spilled;
+        if (spilled) {
+            mayRequest = true;
+            quietReviews = 0;
+            pauseReviews = QUIET_REVIEWS_MIN;
+        }
         return spilled;
     }
 
     /** Called regularly, because the memory or disk space of an idle replica may be needed too. */
     void review(Backing disk) {
-        if (mayRequest && !trigger.isRunning() && (disk.spilledBytes() > bufferBytes(disk) || disk.isReclaiming())) {
+        if (trigger.isRunning() || disk.spilledBytes() == 0) {
+            return;
+        }
+        quietReviews = (quietReviews + 1) % pauseReviews;
+        boolean idle = quietReviews == 0;
+        mayRequest |= idle;
+        if (disk.spilledBytes() > bufferBytes(disk) || disk.isReclaiming() || (idle && disk.keepsReplacedFiles())) {
             requestSnapshot(disk);
         }
     }
@@ -66,6 +84,8 @@ final class SpillPolicy {
     private void requestSnapshot(Backing disk) {
         if (mayRequest && disk.spilledBytes() > 0) {
             trigger.want();
+            quietReviews = 0;
+            pauseReviews = Math.min(2 * pauseReviews, QUIET_REVIEWS_MAX);
         }
         mayRequest = false;
     }

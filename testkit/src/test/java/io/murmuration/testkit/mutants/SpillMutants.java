@@ -1,6 +1,7 @@
 package io.murmuration.testkit.mutants;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Bugs in moving changes from the heap into a table's write buffer. */
 final class SpillMutants {
@@ -12,6 +13,24 @@ final class SpillMutants {
     private SpillMutants() {}
 
     static List<Mutant> all() {
+        return Stream.concat(spilling().stream(), releasing().stream()).toList();
+    }
+
+    private static List<Mutant> releasing() {
+        String paused = "io.murmuration.testkit.sim.node.UnreadableEntitiesTest#pausedScansKeepNoCursorAndMissNothing";
+        return List.of(
+                Mutant.of("spilled rows need no room", SOURCE, "a flush fills the volume")
+                        .patch("actor/table/SnapshotRoom.java", "+ disk.spilledBytes()", "")
+                        .caughtByUnitTest(TEST + "aSnapshotBeginsOnlyIfItsSpilledRowsFit"),
+                Mutant.of("spilled rows get one attempt", SOURCE, "an idle replica never frees space")
+                        .patch(POLICY, "mayRequest |= idle;", "")
+                        .caughtByUnitTest(TEST + "anIdleReplicaRetriesARefusedSnapshotLessAndLessOften"),
+                Mutant.of("closed value check continues", SOURCE, "an unreadable timer goes unreported")
+                        .patch("actor/driver/ValueCheckDriver.java", "closedForPause = true;", "")
+                        .caughtByUnitTest(paused));
+    }
+
+    private static List<Mutant> spilling() {
         return List.of(
                 Mutant.of("spill during a snapshot", SOURCE, "a checkpoint has rows of later entries")
                         .patch(POLICY, "trigger.isRunning() || bytes <=", "bytes <=")

@@ -39,7 +39,7 @@ public interface Backing {
     /** The index of the latest table whose changes are all written. */
     long writtenIndex();
 
-    /** The size of the live rows at the last {@link #write}. */
+    /** The size of the live rows at the last {@link #write}, or at a later {@link #spill} if that was larger. */
     long writtenRowBytes();
 
     /** The heap that changes may take before a snapshot is due. */
@@ -64,6 +64,9 @@ public interface Backing {
 
     /** Whether disk space is to be freed, which works only while the last checkpoint has all written rows. */
     boolean isReclaiming();
+
+    /** Whether a new checkpoint would free files that the engine has compacted. It lists a directory. */
+    boolean keepsReplacedFiles();
 
     /** Rewrites the files without deleted and overwritten rows. The result tells whether the old files are gone. */
     BooleanSupplier compact();

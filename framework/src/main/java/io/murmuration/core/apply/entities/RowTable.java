@@ -604,6 +604,11 @@ public final class RowTable implements Cells, StoredRows {
         });
     }
 
+    public boolean hasChangeAfter(long written, byte[] key) {
+        KeyTree.Node<byte[]> change = tree.find(key);
+        return change != null && change.index() > written;
+    }
+
     /** Whether a snapshot should write the changes now. */
     public boolean isSnapshotDue() {
         Backing backing = context.backing();

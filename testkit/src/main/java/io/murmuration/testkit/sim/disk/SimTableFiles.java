@@ -16,7 +16,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +130,7 @@ final class SimTableFiles implements TableFiles {
         return tables.size();
     }
 
-    int readers() {
+    public int readers() {
         return readers.size();
     }
 
@@ -156,6 +158,10 @@ final class SimTableFiles implements TableFiles {
 
         private boolean scarce;
         private int tries;
+
+        // Since the last checkpoint.
+        private final Set<byte[]> buffered = new TreeSet<>(Arrays::compareUnsigned);
+        private boolean compacted;
 
         SimTable(KeyTree<byte[]> rows, Flaw flaw, boolean writable) {
             this.rows = rows;
@@ -206,6 +212,7 @@ final class SimTableFiles implements TableFiles {
                 if (row.key().length > 1 && rows.find(row.key()) != null) {
                     replaced = Math.min(replaced, disk.purges);
                 }
+                buffered.add(row.key());
                 rows = row.isDeleted() ? rows.without(row.key()) : rows.with(row.key(), row.value(), 0);
             }
         }
@@ -218,6 +225,19 @@ final class SimTableFiles implements TableFiles {
             boolean stalls = ++tries % STALL_INTERVAL == 0;
             write(stalls ? batch.subList(0, batch.size() / 2) : batch);
             return !stalls;
+        }
+
+        @Override
+        public void bufferedRows(Consumer<Row> each) {
+            buffered.stream()
+                    .map(key -> new Row(key, get(key)))
+                    .filter(row -> !row.isDeleted())
+                    .forEach(each);
+        }
+
+        @Override
+        public boolean keepsReplacedFiles() {
+            return compacted;
         }
 
         @Override
@@ -235,6 +255,8 @@ final class SimTableFiles implements TableFiles {
             requireUsable();
             disk.requireRoom();
             shared = true;
+            buffered.clear();
+            compacted = false;
             String name = disk.addCheckpoint(rows, flaw, replaced);
             duringWrite.run();
             return name;
@@ -246,6 +268,7 @@ final class SimTableFiles implements TableFiles {
             requireUsable();
             disk.requireRoom();
             replaced = Long.MAX_VALUE;
+            compacted = true;
             List<SimCursor> earlier = List.copyOf(cursors);
             return () -> {
                 requireUsable();

@@ -409,6 +409,24 @@ class StoredSchemaTest {
     }
 
     @Test
+    void aBlockedBuildDoesNotReadADryRunCopyThatTheDiskHasOvertaken() {
+        start(teams(MEMBERS), FeatureLevel.LATEST, 0);
+        join(7, "x".repeat(2_000));
+        deploy(teams(MEMBERS).index(MAIL));
+        leader.pass(2_000);
+        long changes = schema().changes();
+
+        EntryId next = new EntryId(leader.machine.applied().index() + 1, 1);
+        leader.apply(
+                new Entry(next, 2_002, leader.log.get(leader.log.size() - 1).payload()));
+        table().backing().write(table());
+        leader.pass(60_000);
+
+        assertThat(findings()).containsExactly(SchemaFinding.Kind.INDEX_BLOCKED);
+        assertThat(schema().changes()).isBetween(changes + 1, changes + 2);
+    }
+
+    @Test
     void anUnfinishedBuildIsCheckedToo() {
         start(teams(MEMBERS), FeatureLevel.LATEST, 300);
         join(7, "x".repeat(2_000));

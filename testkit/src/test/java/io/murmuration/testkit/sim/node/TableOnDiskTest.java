@@ -51,8 +51,10 @@ import io.murmuration.testkit.sim.model.SimCodec;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -76,7 +78,7 @@ final class TableOnDiskTest {
             .build();
     private final SimCodec codec = new SimCodec(null, List.of(), true);
     private boolean headsAreUnreadable;
-    private long freeBytes;
+    private long freeBytes = Long.MAX_VALUE;
 
     private final TableSnapshots.Heads heads = new TableSnapshots.Heads() {
         @Override
@@ -179,6 +181,7 @@ final class TableOnDiskTest {
 
     @Test
     void aSnapshotOfChangesThatFillTheHeapIsTriedWithoutRoom() {
+        freeBytes = 0;
         TableSnapshots tables = replica(budget, scarceFiles());
         Machine<Entities<Integer>> machine = machine(tables);
         machine.committed(List.of(put(1, "a", 1)), false);
@@ -596,10 +599,65 @@ final class TableOnDiskTest {
         assertThat(replica.machine.pulse()).anyMatch(Effect.Take.class::isInstance);
     }
 
+    @Test
+    void aSnapshotBeginsOnlyIfItsSpilledRowsFit() {
+        Spilling replica = new Spilling();
+        Random random = new Random(1);
+        byte[] noise = new byte[135];
+        while (replica.spilledBytes() < 400 << 10) {
+            random.nextBytes(noise);
+            replica.change(Base64.getEncoder().encodeToString(noise));
+        }
+        replica.takes(replica.machine.snapshotNow());
+
+        freeBytes = (256 + 130) << 10;
+        assertThatThrownBy(replica::endSnapshot).hasMessageContaining("remove other files");
+
+        freeBytes = (256 + 350) << 10;
+        replica.endSnapshot();
+    }
+
+    @Test
+    void anIdleReplicaRetriesARefusedSnapshotLessAndLessOften() {
+        Spilling replica = new Spilling();
+        replica.add(500);
+        replica.tables.diskIs(DiskLevel.LOW);
+
+        for (int pulses : new int[] {0, 63, 127, 255, 511, 511}) {
+            assertThat(replica.pulsesUntilSnapshot()).isEqualTo(pulses);
+            replica.machine.snapshotEnded(replica.machine.applied().index(), false);
+        }
+    }
+
+    @Test
+    void anIdleReplicaTakesOneSnapshotIfThatFreesFiles() {
+        Spilling replica = new Spilling();
+        replica.add(500);
+        assertThat(replica.pulsesUntilSnapshot()).isEqualTo(2_000);
+
+        replica.table().backing().compact();
+
+        assertThat(replica.pulsesUntilSnapshot()).isLessThan(32);
+        replica.endSnapshot();
+        assertThat(replica.pulsesUntilSnapshot()).isEqualTo(2_000);
+    }
+
+    @Test
+    void spilledGrowthCountsAsWritten() {
+        Spilling replica = new Spilling();
+
+        while (replica.spilledBytes() == 0) {
+            replica.add();
+        }
+
+        assertThat(replica.table().backing().writtenRowBytes())
+                .isEqualTo(replica.table().rowBytes());
+    }
+
     /** A Machine after its first snapshot, which has created its table. */
     private final class Spilling {
         final ChangesBudget memory = new ChangesBudget(NODE_BYTES);
-        final TableSnapshots tables = replica(memory);
+        final TableSnapshots tables = replica(memory, scarceFiles());
         final Machine<Entities<Integer>> machine;
         private Image<?> taken;
 
@@ -637,6 +695,15 @@ final class TableOnDiskTest {
 
         void add(int entities) {
             LongStream.range(0, entities).forEach(each -> add());
+        }
+
+        /** Returns how many pulses precede the next snapshot, up to 2,000. */
+        int pulsesUntilSnapshot() {
+            int pulses = 0;
+            while (pulses < 2_000 && !takes(machine.pulse())) {
+                pulses++;
+            }
+            return pulses;
         }
 
         RowTable table() {

@@ -18,6 +18,9 @@ import io.murmuration.actor.driver.EvictionShares;
 import io.murmuration.actor.driver.MachineDriver;
 import io.murmuration.actor.driver.ReplicaHost;
 import io.murmuration.actor.driver.ReplicaId;
+import io.murmuration.actor.memory.Heap;
+import io.murmuration.actor.table.ChangesBudget;
+import io.murmuration.actor.table.TableSnapshots;
 import io.murmuration.core.apply.Blueprint;
 import io.murmuration.core.apply.FoldFailed;
 import io.murmuration.core.apply.Image;
@@ -44,6 +47,8 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.spi.KeyTree;
+import io.murmuration.testkit.sim.disk.SimDisk;
+import io.murmuration.testkit.sim.disk.SimTableFiles;
 import io.murmuration.testkit.sim.model.Redeployment;
 import io.murmuration.testkit.sim.model.SimCodec;
 import java.time.Duration;
@@ -98,6 +103,7 @@ final class UnreadableEntitiesTest {
     private final List<Member> running = new ArrayList<>();
     private Members members = Members.voting(List.of(LEADER, FOLLOWER)).withFeatureLevel(FeatureLevel.LATEST);
     private VoterTypes voters = VoterTypes.EQUAL;
+    private @Nullable SimTableFiles followersFiles;
     private long now;
     private long wallMillis = 1;
 
@@ -159,13 +165,30 @@ final class UnreadableEntitiesTest {
     }
 
     @Test
+    void pausedScansKeepNoCursorAndMissNothing() {
+        followersFiles = new SimDisk().tables().open();
+        Member follower = behindFor(2, image(5_000, Set.of("k999", "k4999")::contains, UNREADABLE_TIMER));
+        assertThat(followersFiles.readers()).isZero();
+        assertThat(followersNode.running()).containsExactly("g");
+
+        pass(1_000);
+
+        assertThat(follower.finding()).contains("count 2,");
+        assertThat(follower.values().timers()).isEqualTo(2);
+        assertThat(followersNode.running()).isEmpty();
+    }
+
+    @Test
     void aReplicaThatStaysBehindIsScannedAllTheSame() {
         assertThat(behindFor(125).finding()).contains("k999");
     }
 
     /** A follower whose last entity is unreadable, and which has applied old results for so many seconds. */
     private Member behindFor(int seconds) {
-        Image<?> image = image(5_000, "k999"::equals);
+        return behindFor(seconds, image(5_000, "k999"::equals));
+    }
+
+    private Member behindFor(int seconds, Image<?> image) {
         Member leader = leader(image);
         Member follower = follower(STRICT, image);
         follower.driver.receive(new MachineMessage.Committed(List.of(leader.describe()), false));
@@ -422,11 +445,13 @@ final class UnreadableEntitiesTest {
         final MachineDriver driver;
         final List<LogMessage> toLog = new ArrayList<>();
         private final Codec release;
+        private final @Nullable SimTableFiles files;
         private final ArrayDeque<MachineMessage> mailbox = new ArrayDeque<>();
         private long wakeAt = Deadline.NEVER;
 
         Member(String group, Peer self, int number, @Nullable Image<?> image, EntityScans node) {
             release = new Redeployment(codec, number);
+            files = self.equals(FOLLOWER) ? followersFiles : null;
             var blueprint = new Blueprint<>(group, self, folds, release, MachineSettings.DEFAULT);
             core = image == null ? Machine.withoutState(blueprint) : Machine.restored(blueprint, own(image));
             driver = new MachineDriver(
@@ -445,10 +470,17 @@ final class UnreadableEntitiesTest {
         Image<?> own(Image<?> image) {
             RowTable table = Objects.requireNonNull(RowTable.of(image.state()));
             List<KeyTree.Node<byte[]>> rows = new ArrayList<>();
-            table.changesAfter(0, row -> rows.add(new KeyTree.Node<>(row.key(), row.value(), 0)));
-            return image.withState(RowTable.empty(release, new Value(0))
+            table.changesAfter(0, row -> rows.add(new KeyTree.Node<>(row.key(), row.value(), 1)));
+            Object state = RowTable.empty(release, new Value(0))
                     .holding(rows, table.rowBytes())
-                    .placedIn(image.state()));
+                    .placedIn(image.state());
+            if (files != null) {
+                var settings = new TableSnapshots.Settings(
+                        folds.initial(), release, new ChangesBudget(64 << 20), 1 << 20, 1L << 32, any -> {});
+                state = new TableSnapshots(settings, null, files, Heap.UNLIMITED).initial(state);
+                RowTable.of(state).backing().write(RowTable.of(state));
+            }
+            return image.withState(state);
         }
 
         void step() {
