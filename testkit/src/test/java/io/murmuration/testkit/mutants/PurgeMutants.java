@@ -40,8 +40,7 @@ final class PurgeMutants {
                                 "data/Purge.java",
                                 "access.awaitErased(purge.left())",
                                 "CompletableFuture.completedFuture(true)")
-                        .withShardedEntities("PURGE,CHANGE_MEMBERS,CUT")
-                        .caughtBy("PURGED")
-                        .from(40));
+                        .caughtByUnitTest("io.murmuration.data.PurgePhasesTest"
+                                + "#journalsAreRewrittenOnlyAfterMovedReplicasAreErased"));
     }
 }
