@@ -20,12 +20,15 @@ import org.slf4j.LoggerFactory;
  *
  * @param authenticator null if all callers are anonymous
  * @param challenge the value of WWW-Authenticate, which every 401 needs (RFC 9110, 15.5.2)
+ * @param scope tests a caller and a partition; null if callers are not confined
  */
 record Access(
         @Nullable Function<HttpRequest, Optional<String>> authenticator,
         String challenge,
-        BiPredicate<String, Object> rule) {
-    static final Access OPEN = new Access(null, "", (caller, request) -> true);
+        BiPredicate<String, Object> rule,
+        @Nullable BiPredicate<String, String> scope,
+        boolean recordsCallers) {
+    static final Access OPEN = new Access(null, "", (caller, request) -> true, null, false);
 
     private static final Logger LOG = LoggerFactory.getLogger(Access.class);
     private static final Pattern CHALLENGE = Pattern.compile("[\\w.+-]+([ ,][ -~]*)?");
@@ -51,11 +54,20 @@ record Access(
             throw new IllegalArgumentException("The HTTP API already identifies its callers. Use only one of"
                     + " murmuration.http.tokens-file, bearerTokens and authenticating.");
         }
-        return new Access(Objects.requireNonNull(callerOf, "callerOf"), asking, rule);
+        return new Access(Objects.requireNonNull(callerOf, "callerOf"), asking, rule, scope, recordsCallers);
     }
 
     Access withRule(BiPredicate<String, Object> allowed) {
-        return new Access(authenticator, challenge, rule.and(allowed));
+        return new Access(authenticator, challenge, rule.and(allowed), scope, recordsCallers);
+    }
+
+    Access withScope(BiPredicate<String, String> allowed) {
+        Objects.requireNonNull(allowed, "allowed");
+        return new Access(authenticator, challenge, rule, scope == null ? allowed : scope.and(allowed), recordsCallers);
+    }
+
+    Access withRecordedCallers() {
+        return new Access(authenticator, challenge, rule, scope, true);
     }
 
     boolean bearer() {

@@ -281,6 +281,34 @@ public final class HttpApi {
     }
 
     /**
+     * Confines each caller to some partitions, such as those of its tenant. A command, query, page or wait gets the
+     * status 403 unless it stays in one partition that the rule allows, and a feed sends only the events of such
+     * partitions. The API does not start if it has no authentication, or exposes something that cannot be confined.
+     *
+     * @param allowed tests the caller's name and a partition. If it throws, the request fails and has no effect
+     * @return this builder
+     * @since 0.5.0
+     */
+    public HttpApi scoping(BiPredicate<String, String> allowed) {
+        changing();
+        access = access.withScope(allowed);
+        return this;
+    }
+
+    /**
+     * Stores the caller's name in the log entry of each command, where a fold reads it with {@code Meta#caller}. This
+     * needs authentication, and feature level 7.
+     *
+     * @return this builder
+     * @since 0.5.0
+     */
+    public HttpApi recordingCallers() {
+        changing();
+        access = access.withRecordedCallers();
+        return this;
+    }
+
+    /**
      * Overrides settings for this API.
      *
      * @param settings keys of {@code murmuration.http} without that prefix, such as {@code port}
