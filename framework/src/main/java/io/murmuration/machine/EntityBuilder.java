@@ -44,6 +44,7 @@ public final class EntityBuilder<E> {
 
     private final Map<Class<?>, Answer.Fold<?, ?, ?>> answers = new LinkedHashMap<>();
     private final List<Class<?>> effects = new ArrayList<>();
+    private final List<Class<?>> called = new ArrayList<>();
     private final List<TableSpec<?>> tables = new ArrayList<>();
     private final List<IndexSpec<?, ?>> indices = new ArrayList<>();
     private final List<Kind> others = new ArrayList<>();
@@ -134,6 +135,19 @@ public final class EntityBuilder<E> {
     }
 
     /**
+     * Declares the commands and queries that the machine passes to {@link Rows#call} and {@link Rows#query}. Such a
+     * machine can only be sharded if it has partitions.
+     *
+     * @param types commands and queries of any kinds, or their sealed interfaces
+     * @return this builder
+     * @since 0.5.0
+     */
+    public EntityBuilder<E> calling(Class<?>... types) {
+        called.addAll(List.of(types));
+        return this;
+    }
+
+    /**
      * Gives the entities of this kind a table. A release that lacks a table with rows does not serve them.
      *
      * @param table the table
@@ -195,6 +209,7 @@ public final class EntityBuilder<E> {
         others.add(kind.named(storedName, name));
         kind.folds.forEach(this::addFold);
         kind.queries.forEach((type, function) -> addAnswer(type, function.apply(storedName)));
+        called.addAll(kind.called);
         queryKeys.putAll(kind.queryKeys);
         kind.effects.forEach(machine::emitting);
         return this;

@@ -15,9 +15,11 @@ final class EntryRandom extends Random {
     /** Has no initializer, because the superclass's constructor sets it. */
     private long state;
 
-    EntryRandom(UUID group, long index, long term) {
+    /** Step 0 changes nothing, because {@code mix(0)} is 0. */
+    EntryRandom(UUID group, long index, long term, int step) {
         super(mix(mix(mix(mix(group.getMostSignificantBits() + GAMMA) ^ group.getLeastSignificantBits()) ^ index)
-                ^ term));
+                ^ term
+                ^ mix(step)));
     }
 
     @Override

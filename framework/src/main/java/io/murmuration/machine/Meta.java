@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 
@@ -13,8 +14,8 @@ import java.util.UUID;
  * {@code toString}.
  *
  * <p>Only those four are encoded, too. A {@code Meta} that is kept in a state, command or reply loses its
- * {@link #id()}, {@link #newRandom()} and {@link #version()} when it is decoded, so replicas that used them later would
- * diverge. Call them in the fold that receives the {@code Meta}, and store the results.
+ * {@link #id()}, {@link #newRandom()}, {@link #version()} and {@link #caller()} when it is decoded, so replicas that
+ * used them later would diverge. Call them in the fold that receives the {@code Meta}, and store the results.
  *
  * @param index the entry's log index
  * @param term the term of the leader that created the entry
@@ -27,18 +28,48 @@ import java.util.UUID;
  * @param stamp the leader's clock, which unlike {@code time} also moves after a clock was ahead. Sharding tells the
  *     histories of a shard apart by it. Do not use it in a fold: it is 0 below feature level 4, in streams and in tests
  *     (since 0.3.0)
+ * @param caller the authenticated name under which an HTTP API has sent the command, also in the folds that it calls.
+ *     It is empty for timers, sent commands, answers and Java clients, and below feature level 7 (since 0.5.0)
+ * @param step 0 in the entry's own fold, and counts from 1 in those that it {@linkplain Rows#call calls}. Each step has
+ *     its own ids and random numbers (since 0.5.0)
  * @since 0.1.0
  */
-public record Meta(long index, long term, Instant time, Duration elapsed, UUID group, int version, long stamp) {
+public record Meta(
+        long index,
+        long term,
+        Instant time,
+        Duration elapsed,
+        UUID group,
+        int version,
+        long stamp,
+        Optional<String> caller,
+        int step) {
     private static final UUID NO_GROUP = new UUID(0, 0);
 
     /**
-     * Accepts a null group, which a value that was stored without one is decoded with.
+     * Accepts a null group and caller, which a value that was stored without them is decoded with.
      *
      * @since 0.2.0
      */
     public Meta {
         group = Objects.requireNonNullElse(group, NO_GROUP);
+        caller = Objects.requireNonNullElse(caller, Optional.empty());
+    }
+
+    /**
+     * Creates the metadata of an entry without a caller.
+     *
+     * @param index the entry's log index
+     * @param term the term of the leader that created the entry
+     * @param time the leader's wall-clock time
+     * @param elapsed the elapsed log time
+     * @param group the id of the group
+     * @param version the machine version
+     * @param stamp the leader's clock
+     * @since 0.3.0
+     */
+    public Meta(long index, long term, Instant time, Duration elapsed, UUID group, int version, long stamp) {
+        this(index, term, time, elapsed, group, version, stamp, Optional.empty(), 0);
     }
 
     /**
@@ -69,7 +100,18 @@ public record Meta(long index, long term, Instant time, Duration elapsed, UUID g
     }
 
     /**
-     * Returns an id that no other entry gets, in this or any other group, even after a restore. It is no secret.
+     * {@return a copy with a caller, for a test that applies a command itself}
+     *
+     * @param name the caller's name
+     * @since 0.5.0
+     */
+    public Meta withCaller(String name) {
+        return new Meta(index, term, time, elapsed, group, version, stamp, Optional.of(name), step);
+    }
+
+    /**
+     * Returns an id that no other entry or step gets, in this or any other group, even after a restore. It is no
+     * secret.
      *
      * @return the same as {@code id(0)}
      * @since 0.2.0
@@ -86,25 +128,25 @@ public record Meta(long index, long term, Instant time, Duration elapsed, UUID g
      * @since 0.2.0
      */
     public UUID id(int number) {
-        return UUID.nameUUIDFromBytes(ByteBuffer.allocate(4 * Long.BYTES + Integer.BYTES)
+        ByteBuffer name = ByteBuffer.allocate(4 * Long.BYTES + (step == 0 ? 1 : 2) * Integer.BYTES)
                 .putLong(group.getMostSignificantBits())
                 .putLong(group.getLeastSignificantBits())
                 .putLong(index)
                 .putLong(term)
-                .putInt(number)
-                .array());
+                .putInt(number);
+        return UUID.nameUUIDFromBytes((step == 0 ? name : name.putInt(step)).array());
     }
 
     /**
-     * Returns a new random number generator that is seeded from the group, the index and the term. Each call restarts
-     * the same sequence. Other entries and other groups, such as the shards of a service, get unrelated sequences. The
-     * numbers are no secret.
+     * Returns a new random number generator that is seeded from the group, the index, the term and the step. Each call
+     * restarts the same sequence. Other entries and other groups, such as the shards of a service, get unrelated
+     * sequences. The numbers are no secret.
      *
      * @return a generator that produces the same numbers on every node, at every replay and on every JDK
      * @since 0.3.0
      */
     public Random newRandom() {
-        return new EntryRandom(group, index, term);
+        return new EntryRandom(group, index, term, step);
     }
 
     /**
@@ -118,7 +160,7 @@ public record Meta(long index, long term, Instant time, Duration elapsed, UUID g
      */
     @Deprecated(since = "0.3.0")
     public Random random() {
-        return new Random(index * 0x9E3779B97F4A7C15L ^ term);
+        return step > 0 ? newRandom() : new Random(index * 0x9E3779B97F4A7C15L ^ term);
     }
 
     @Override

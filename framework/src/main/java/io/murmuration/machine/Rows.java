@@ -56,6 +56,37 @@ public interface Rows {
     void delete(Table<?> table, String key);
 
     /**
+     * Applies a command to another entity of the same partition, as part of this fold's log entry. Later calls and
+     * queries see its changes.
+     *
+     * <p>From the first call on, the entry is all or nothing. If any of its folds rejects, no entity, row, timer,
+     * effect or event of any of them is kept. The client gets the outermost rejection, even if this fold ignores the
+     * answer. If the called fold throws, so does this one, even if it catches the exception.
+     *
+     * @param command a command that was declared with {@link EntityBuilder#calling}, for an entity whose fold is not
+     *     running
+     * @param <R> the type of the reply
+     * @return the reply or the rejection
+     * @since 0.5.0
+     */
+    default <R> Answer<R> call(Command<R> command) {
+        throw new UnsupportedOperationException("These rows cannot reach other entities.");
+    }
+
+    /**
+     * Answers a query of the same partition from the state that this fold or query sees.
+     *
+     * @param query a query that was declared with {@link EntityBuilder#calling}. In a fold, it must not read an entity
+     *     whose fold is running
+     * @param <R> the type of the reply
+     * @return the reply
+     * @since 0.5.0
+     */
+    default <R> R query(Query<R> query) {
+        throw new UnsupportedOperationException("These rows cannot reach other entities.");
+    }
+
+    /**
      * Keeps all of this fold's changes to rows even if it rejects its command, like its entity and its actions. Below
      * feature level 7, a command that depends on this is refused.
      *

@@ -58,7 +58,7 @@ public final class ReleasedRecords {
                 .setMixInAnnotation(Applied.class, StoredApplied.class);
     }
 
-    @JsonIgnoreProperties({"group", "version", "stamp"})
+    @JsonIgnoreProperties({"group", "version", "stamp", "caller", "step"})
     @SuppressWarnings("unused") // Jackson copies the annotations to the constructor with the same parameters
     private abstract static class StoredMeta {
         @JsonCreator
