@@ -8,6 +8,7 @@ import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.PageQuery;
 import io.murmuration.machine.internal.PageSource;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.TableSpec;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
@@ -50,6 +51,7 @@ public final class EntityBuilder<E> {
     private final List<Kind> others = new ArrayList<>();
     private final Set<Class<?>> ownCommands = new HashSet<>();
     private final Set<String> dropping = new HashSet<>();
+    private Partitions partitions = Partitions.NONE;
     private boolean hasOptions;
     private int version;
 
@@ -144,6 +146,27 @@ public final class EntityBuilder<E> {
      */
     public EntityBuilder<E> calling(Class<?>... types) {
         called.addAll(List.of(types));
+        return this;
+    }
+
+    /**
+     * Groups the entities of all kinds into partitions, such as tenants. The partition of a key is the text before its
+     * first separator, or the whole key if it has none. A partition is always in one shard. A fold can call and read
+     * only its own partition, and publish only under keys in it.
+     *
+     * <p>A sharded service keeps the rule that it was created with, and refuses nodes and clients with another.
+     *
+     * @param separator an ASCII punctuation character; with {@code '/'}, the key {@code acme/ann} is in {@code acme}
+     * @return this builder, which must be that of the first kind
+     * @throws IllegalArgumentException if the separator is another character, or differs from that of an earlier call
+     * @since 0.5.0
+     */
+    public EntityBuilder<E> partitionedAt(char separator) {
+        require(
+                !partitions.isDeclared() || partitions.separator() == separator,
+                "The machine has " + partitions + " already; remove one of the two separators.");
+        partitions = Partitions.at(separator);
+        hasOptions = true;
         return this;
     }
 
@@ -451,7 +474,7 @@ public final class EntityBuilder<E> {
      */
     public StateMachine<Entities<E>> build() {
         Kinds kinds = new Kinds(
-                Stream.concat(Stream.of(named("", "")), others.stream()).toList(), version);
+                Stream.concat(Stream.of(named("", "")), others.stream()).toList(), version, partitions);
         List<Class<?>> families = new ArrayList<>();
         kinds.all().forEach(kind -> families.add(kind.commands()));
         folds.keySet()

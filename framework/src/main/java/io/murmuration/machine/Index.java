@@ -50,6 +50,16 @@ public interface Index<T, V> {
      */
     Index<T, V> removedIn(int version);
 
+    /**
+     * {@return this index, ordered by {@linkplain EntityBuilder#partitionedAt partition} before value} Read it with
+     * {@link RowRange#in}. It is another index than the one without this call, so a running service builds it anew.
+     *
+     * @since 0.5.0
+     */
+    default Index<T, V> perPartition() {
+        throw new UnsupportedOperationException("Create indices with Index.of or Table.index.");
+    }
+
     /** {@return all rows that have a value} */
     RowRange<T> all();
 

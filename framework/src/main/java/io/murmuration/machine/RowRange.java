@@ -14,6 +14,18 @@ public interface RowRange<T> {
     RowRange<T> descending();
 
     /**
+     * {@return this range across the entities of one partition} A sharded service reads it from one shard. A fold, or a
+     * query of one entity, may name only its own partition. The range must be of an index that is
+     * {@link Index#perPartition}, or be {@link Table#all}.
+     *
+     * @param partition the part of the keys before the {@linkplain EntityBuilder#partitionedAt separator}
+     * @since 0.5.0
+     */
+    default RowRange<T> in(String partition) {
+        throw new UnsupportedOperationException("Create ranges with the methods of Table or Index.");
+    }
+
+    /**
      * {@return this range with another page size}
      *
      * @param rows the most rows in one page, from 1; a limit above {@link KeyRange#LIMIT_MAX} becomes that

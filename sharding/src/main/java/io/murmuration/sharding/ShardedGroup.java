@@ -9,6 +9,7 @@ import io.murmuration.machine.Entities;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.Maintenance;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.spi.EntitySchema;
 import io.murmuration.machine.spi.EntityState;
 import java.util.HashMap;
@@ -55,6 +56,7 @@ public final class ShardedGroup<S> {
     private final ShardSettings settings;
     private final @Nullable String role;
     private final boolean byEntityKey;
+    private final Partitions partitions;
 
     private ShardedGroup(
             Group<S> group,
@@ -69,6 +71,7 @@ public final class ShardedGroup<S> {
         this.settings = settings;
         this.role = role;
         this.byEntityKey = byEntityKey;
+        this.partitions = Partitions.of(group.machine());
     }
 
     /**
@@ -314,13 +317,13 @@ public final class ShardedGroup<S> {
     }
 
     /**
-     * Returns the shard of a key.
+     * Returns the shard of a key. If the machine has partitions, only the key's partition counts.
      *
      * @param key any string
      * @return the shard's number, from 0
      */
     public int shardOf(String key) {
-        return KeyHash.shardOf(key, shards());
+        return KeyHash.shardOf(partitions.ofKey(key), shards());
     }
 
     /**

@@ -24,6 +24,7 @@ public final class Kinds implements Function<Object, String> {
 
     private final List<Kind> all;
     private final int version;
+    private final Partitions partitions;
     private final Map<String, Relation> tables = new TreeMap<>();
     private final Map<String, Relation> byIndex = new TreeMap<>();
     private final Set<Class<?>> requested = new LinkedHashSet<>();
@@ -34,6 +35,12 @@ public final class Kinds implements Function<Object, String> {
 
     /** Checks that the names are unique, and that the machine's version covers every change of an index. */
     public Kinds(List<Kind> all, int version) {
+        this(all, version, Partitions.NONE);
+    }
+
+    /** Likewise, for a machine that may have partitions. */
+    public Kinds(List<Kind> all, int version, Partitions partitions) {
+        this.partitions = partitions;
         this.version = version;
         this.all = List.copyOf(all);
         Map<String, Kind> names = new HashMap<>();
@@ -153,6 +160,11 @@ public final class Kinds implements Function<Object, String> {
             return named(stored.substring(1));
         }
         throw Refusals.of("The kind " + name + " is not declared; add .kind(...).");
+    }
+
+    /** The partition rule, which all kinds share. */
+    public Partitions partitions() {
+        return partitions;
     }
 
     /** All kinds, beginning with the first. */

@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a page is read from: the entities of a kind, a table or an index. Each item has a position, and positions ascend
  * as texts, so that all pages are merged alike. An entity's position is its key. Any other is the end of a cell's key
  * in hexadecimal, with its bits inverted if the order is descending. The names of the components are a wire format.
  *
- * @param kind the kind, if there is neither a table nor an index
+ * @param kind the kind, if there is neither a table nor an index. Otherwise empty, or a slash and the only partition
  * @param from the lower bound of the cells, in hexadecimal
  * @param until their exclusive upper bound, or empty
  * @param table the table's name, or empty
@@ -36,6 +37,20 @@ public record PageSource(String kind, String table, String index, String from, S
     /** The entities of a kind. */
     public static PageSource ofKind(String kind) {
         return new PageSource(kind, "", "", "", "", false);
+    }
+
+    boolean listsKind() {
+        return table.isEmpty() && index.isEmpty();
+    }
+
+    /** This table or index within one partition. */
+    PageSource in(String partition) {
+        return new PageSource("/" + partition, table, index, from, until, descending);
+    }
+
+    @Nullable
+    String partition() {
+        return kind.startsWith("/") ? kind.substring(1) : null;
     }
 
     /** Visits the items of all entities in a range. Returns the position at which it has stopped early, if it has. */

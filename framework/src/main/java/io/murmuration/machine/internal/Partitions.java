@@ -1,0 +1,127 @@
+package io.murmuration.machine.internal;
+
+import io.murmuration.machine.KeyRange;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.spi.EntitySchema;
+import io.murmuration.machine.spi.EntityState;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A machine's partition rule. The partition of a key is the text before its first separator, which may be empty, or the
+ * whole key if it has none. Shards and indices are laid out by it, so that must never change.
+ *
+ * @param separator an ASCII punctuation character, or 0 if the machine has no partitions
+ */
+@SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
+public record Partitions(char separator) {
+    /** The rule of a machine without partitions. */
+    public static final Partitions NONE = new Partitions('\0');
+
+    /** The rule with a separator, which it checks. */
+    public static Partitions at(char separator) {
+        if (separator <= ' ' || separator > '~' || Character.isLetterOrDigit(separator)) {
+            throw new IllegalArgumentException(String.format(
+                    "U+%04X cannot separate partitions. Use an ASCII punctuation character, such as '/' or ':'.",
+                    (int) separator));
+        }
+        return new Partitions(separator);
+    }
+
+    /** The rule of any machine, including a shard's. */
+    public static Partitions of(StateMachine<?> machine) {
+        EntityState<?> entities = EntityState.in(machine.initial());
+        return entities == null ? NONE : Kinds.of(entities.schema()).partitions();
+    }
+
+    /**
+     * The only partition that a command or query of an application's machine can read or change. It is null if the
+     * request is unconfined or unknown, its key is null, or the machine has no partitions. This runs the application's
+     * key or range function, and throws what that throws.
+     */
+    public static @Nullable String ofRequest(StateMachine<?> machine, Object request) {
+        EntityState<?> entities = EntityState.in(machine.initial());
+        Partitions rule = of(machine);
+        if (entities == null || !rule.isDeclared()) {
+            return null;
+        }
+        EntitySchema<?> schema = entities.schema();
+        Class<?> type = request instanceof Enum<?> constant ? constant.getDeclaringClass() : request.getClass();
+        Kind kind = Kinds.of(schema).ofCommand(request);
+        String changed = kind == null ? null : rule.ofKey(kind.key, request);
+        if (!(request instanceof Query<?> query) || ((PageQuery.Source) machine.spi()).functionOf(type) == null) {
+            return changed;
+        }
+        Function<Object, String> key = schema.queryKeys().get(type);
+        String read = key == null ? rule.ofPage(machine, query) : rule.ofKey(key, query);
+        // A class can be both a command and a query, with a key function for each.
+        return kind == null || (read != null && read.equals(changed)) ? read : null;
+    }
+
+    /** Whether the machine has partitions. */
+    public boolean isDeclared() {
+        return separator != 0;
+    }
+
+    /** The partition of a key. Without partitions it is the key, so a shard is always chosen by this. */
+    public String ofKey(String key) {
+        int end = isDeclared() ? key.indexOf(separator) : -1;
+        return end < 0 ? key : key.substring(0, end);
+    }
+
+    private @Nullable String ofKey(Function<Object, String> function, Object request) {
+        String key = function.apply(request);
+        return key == null ? null : ofKey(key);
+    }
+
+    /** Whether two keys are in different partitions, which is never so without partitions. */
+    public boolean separates(String key, String other) {
+        return isDeclared() && !ofKey(key).equals(ofKey(other));
+    }
+
+    /** Like {@link #ofRequest}, but null for any query that reads no page. */
+    public <R> @Nullable String ofPage(StateMachine<?> machine, Query<R> query) {
+        PageQuery<?, Object, Query<R>, R> page = isDeclared() ? PageQuery.of(machine, query) : null;
+        if (page == null) {
+            return null;
+        }
+        PageSource source = page.source().apply(query);
+        if (source.listsKind()) {
+            return ofRange(page.range().apply(query));
+        }
+        String partition = source.partition();
+        return partition == null ? null : checked(partition);
+    }
+
+    /**
+     * The partition of all keys in a range, or null. The upper bound selects it, because a caller's position can only
+     * raise the lower one.
+     */
+    private @Nullable String ofRange(KeyRange range) {
+        String until = range.until().orElse("");
+        int end = until.indexOf(separator);
+        if (end < 0 && !until.isEmpty() && until.charAt(until.length() - 1) == separator + 1) {
+            end = until.length() - 1;
+        }
+        String partition = end < 0 ? null : until.substring(0, end);
+        return partition != null && KeyRange.compare(range.from(), partition + separator) >= 0 ? partition : null;
+    }
+
+    /** Returns the partition that a range names, or refuses it. */
+    String checked(String partition) {
+        if (!isDeclared()) {
+            throw Refusals.of("The range names a partition, but the machine has none. Add .partitionedAt(...).");
+        }
+        if (partition.indexOf(separator) >= 0) {
+            throw Refusals.ofRange(
+                    "Its partition contains '" + separator + "'. Pass only the text before that separator.");
+        }
+        return partition;
+    }
+
+    @Override
+    public String toString() {
+        return isDeclared() ? "partitions at '" + separator + "'" : "no partitions";
+    }
+}
