@@ -8,6 +8,7 @@ import io.murmuration.examples.shop.Order;
 import io.murmuration.examples.shop.Order.Status;
 import io.murmuration.examples.shop.Product;
 import io.murmuration.examples.shop.Product.ShowProduct;
+import io.murmuration.examples.support.Calls;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.RowPage;
 import java.util.ArrayList;

@@ -9,6 +9,7 @@ import io.murmuration.examples.shop.Customer.ShowOrder;
 import io.murmuration.examples.shop.Order;
 import io.murmuration.examples.shop.Order.Status;
 import io.murmuration.examples.shop.Product.Restock;
+import io.murmuration.examples.support.Calls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,10 @@ package io.murmuration.examples.shop.demo;
 
 import io.murmuration.examples.shop.Order;
 import io.murmuration.examples.shop.Product.Restock;
+import io.murmuration.examples.support.Calls;
 import io.murmuration.examples.support.DemoRunner;
 import io.murmuration.examples.support.Progress;
+import io.murmuration.examples.support.ShardedCluster;
 import io.murmuration.machine.RowPage;
 import io.murmuration.testkit.jvm.JvmNode;
 import java.sql.SQLException;
@@ -39,12 +41,13 @@ public final class Demo {
         }
         demo.progress.say("Starting three nodes with 256 MB of heap each, and four shards on disk.");
         return DemoRunner.run(DemoRunner.TEMPORARY_DIRECTORY, Exception::toString, jvms -> {
-            try (Cluster cluster = new Cluster(jvms, demo.report)) {
+            List<String> options = List.of("-Dshop.report=" + (reportUrl == null ? "" : reportUrl));
+            try (var cluster = new ShardedCluster(jvms, DemoNode.SERVICE, DemoNode.class, node -> options)) {
                 Buyers buyers = demo.sell(cluster, orders);
                 if (plantBug) {
-                    Calls.ask(cluster.shop(), new Restock("0", Buyers.price("0"), 1));
+                    Calls.ask(cluster.service(), new Restock("0", Buyers.price("0"), 1));
                 }
-                demo.check(cluster, new Audit(cluster.shop(), buyers));
+                demo.check(cluster, new Audit(cluster.service(), buyers));
                 System.out.println(
                         "\nOK: nothing is oversold, every order has settled, and the indices match the model.");
                 return true;
@@ -52,18 +55,18 @@ public final class Demo {
         });
     }
 
-    private Buyers sell(Cluster cluster, int orders) {
+    private Buyers sell(ShardedCluster cluster, int orders) {
         cluster.awaitBalance();
         long seed = ThreadLocalRandom.current().nextLong();
         progress.say("Placing " + orders + " orders. Seed: " + seed);
-        Buyers buyers = new Buyers(cluster.shop(), orders, seed);
+        Buyers buyers = new Buyers(cluster.service(), orders, seed);
         if (report != null) {
-            cluster.awaitProjection(true);
+            ProjectionStatus.await(cluster, true);
             buyers.reserve(orders / 4);
         }
         CompletableFuture<Void> done = buyers.start();
         awaitOrders(buyers, done, orders / 4);
-        JvmNode leader = cluster.killLeader();
+        JvmNode leader = cluster.killLeader(0);
         progress.say("Killed " + leader.name() + ", the leader of shard 0, with SIGKILL after "
                 + buyers.model().size() + " orders.");
         awaitOrders(buyers, done, orders / 2);
@@ -71,10 +74,10 @@ public final class Demo {
         progress.say("Restarted " + leader.name() + ".");
         if (report != null) {
             cluster.awaitBalance();
-            cluster.awaitProjection(false);
+            ProjectionStatus.await(cluster, false);
             buyers.release();
             awaitOrders(buyers, done, orders / 5 * 4);
-            JvmNode owner = cluster.killProjection();
+            JvmNode owner = cluster.kill(ProjectionStatus.owner(cluster));
             progress.say("Killed " + owner.name() + ", which ran the projection of shard 0, after "
                     + buyers.model().size() + " orders.");
             done.join();
@@ -92,7 +95,7 @@ public final class Demo {
         }
     }
 
-    private void check(Cluster cluster, Audit audit) throws SQLException {
+    private void check(ShardedCluster cluster, Audit audit) throws SQLException {
         List<RowPage.Entry<Order>> orders = audit.settledOrders();
         progress.say("All orders have settled: "
                 + orders.stream()
@@ -103,7 +106,7 @@ public final class Demo {
         audit.checkIndices(orders);
         progress.say("The orders by customer and by status match the model.");
         if (report != null) {
-            cluster.awaitProjection(true);
+            ProjectionStatus.await(cluster, true);
             progress.say("The table shop_sales equals the model, with " + report.check(audit.buyers()) + " items.");
         }
         cluster.awaitBalance();

@@ -1,8 +1,7 @@
-package io.murmuration.examples.shop.demo;
+package io.murmuration.examples.support;
 
 import io.murmuration.GroupClient;
 import io.murmuration.OutcomeUnknownException;
-import io.murmuration.examples.support.Attempts;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Query;
 import java.time.Duration;
@@ -15,25 +14,25 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Blocking calls that outlast a failover. */
-final class Calls {
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
+public final class Calls {
+    public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final Duration ATTEMPT = Duration.ofSeconds(20);
 
     private Calls() {}
 
     /** Applies a command once, by repeating it with one idempotency key until its outcome is definite. */
-    static <R> R ask(GroupClient shop, Command<R> command) {
+    public static <R> R ask(GroupClient client, Command<R> command) {
         String key = UUID.randomUUID().toString();
-        return retried(timeout -> shop.ask(key, command, timeout));
+        return retried(timeout -> client.ask(key, command, timeout));
     }
 
-    static <R> R query(GroupClient shop, Query<R> query) {
-        return retried(timeout -> shop.query(query, timeout));
+    public static <R> R query(GroupClient client, Query<R> query) {
+        return retried(timeout -> client.query(query, timeout));
     }
 
     /** The request must be safe to repeat, and receives the timeout of its attempt. */
-    static <R> R retried(Function<Duration, CompletionStage<R>> request) {
+    public static <R> R retried(Function<Duration, CompletionStage<R>> request) {
         Attempts attempts = new Attempts(TIMEOUT);
         while (true) {
             try {
@@ -51,7 +50,7 @@ final class Calls {
     }
 
     /** Polls a value until it satisfies a condition. */
-    static <T> T until(String otherwise, Supplier<T> read, Predicate<T> holds) {
+    public static <T> T until(String otherwise, Supplier<T> read, Predicate<T> holds) {
         Attempts attempts = new Attempts(TIMEOUT);
         while (true) {
             T value = read.get();
