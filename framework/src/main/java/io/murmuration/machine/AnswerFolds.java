@@ -90,7 +90,8 @@ final class AnswerFolds {
                         response.sender(),
                         Incarnations.ifDeleted(cells, response, pending),
                         response,
-                        meta);
+                        meta,
+                        null);
         // Nobody receives the value of a rejection.
         return new Applied<>(result.state(), null, result.reason(), null, result.actions());
     }

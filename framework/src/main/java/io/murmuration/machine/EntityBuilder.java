@@ -1,9 +1,10 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.CallTargets;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.IndexSpec;
+import io.murmuration.machine.internal.KeyedQuery;
 import io.murmuration.machine.internal.Kind;
-import io.murmuration.machine.internal.KindView;
 import io.murmuration.machine.internal.Kinds;
 import io.murmuration.machine.internal.Maintenance;
 import io.murmuration.machine.internal.PageQuery;
@@ -44,6 +45,7 @@ public final class EntityBuilder<E> {
     private final Map<Class<?>, Function<String, BiFunction<Entities<E>, ?, ?>>> queries = new LinkedHashMap<>();
 
     private final Map<Class<?>, Answer.Fold<?, ?, ?>> answers = new LinkedHashMap<>();
+    private final Map<Class<?>, BiFunction<?, ?, ?>> functions = new HashMap<>();
     private final List<Class<?>> effects = new ArrayList<>();
     private final List<Class<?>> called = new ArrayList<>();
     private final List<TableSpec<?>> tables = new ArrayList<>();
@@ -82,7 +84,8 @@ public final class EntityBuilder<E> {
     /**
      * Registers a fold from one entity and a command to the next entity and a reply. An entity exists from the first
      * fold that returns something other than the initial entity, until one calls {@link Applied#delete}. Its timers
-     * have keys of their own, and their commands must be for this entity. To reach another entity, emit a command.
+     * have keys of their own, and their commands must be for this entity. To reach another entity, emit or
+     * {@linkplain Rows#call call} a command.
      *
      * @param type the command's concrete class
      * @param fold the fold
@@ -272,6 +275,7 @@ public final class EntityBuilder<E> {
     @SuppressWarnings({"unchecked", "rawtypes"}) // a function only receives its own queries and entities
     private void addAnswer(Class<?> type, BiFunction<?, ?, ?> function) {
         machine.answering((Class) type, (BiFunction) function);
+        functions.put(type, function);
     }
 
     private <Q, R> EntityBuilder<E> addQuery(Class<Q> type, Function<String, BiFunction<Entities<E>, Q, R>> ofKind) {
@@ -310,10 +314,7 @@ public final class EntityBuilder<E> {
      */
     public <R, Q extends Query<R>> EntityBuilder<E> answeringRows(
             Class<Q> type, Function<? super Q, String> key, Rows.Reader<E, Q, R> answer) {
-        this.<Q, R>addQuery(
-                type,
-                kind -> (state, query) -> KindView.<E>of((EntityState<?>) state, kind)
-                        .answer(Objects.requireNonNull(key.apply(query), "Its key is null."), query, answer));
+        this.<Q, R>addQuery(type, kind -> new KeyedQuery<E, Q, R>(kind, key, answer));
         queryKeys.put(type, query -> key.apply(type.cast(query)));
         return this;
     }
@@ -474,7 +475,10 @@ public final class EntityBuilder<E> {
      */
     public StateMachine<Entities<E>> build() {
         Kinds kinds = new Kinds(
-                Stream.concat(Stream.of(named("", "")), others.stream()).toList(), version, partitions);
+                Stream.concat(Stream.of(named("", "")), others.stream()).toList(),
+                version,
+                partitions,
+                CallTargets.of(called, folds, functions));
         List<Class<?>> families = new ArrayList<>();
         kinds.all().forEach(kind -> families.add(kind.commands()));
         folds.keySet()

@@ -1,5 +1,7 @@
 package io.murmuration.machine;
 
+import io.murmuration.machine.internal.CallTargets;
+import io.murmuration.machine.internal.Calls;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.EntityRows;
 import io.murmuration.machine.internal.EntityRows.OnRejection;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the fold of one entity to the table. Replay depends on all of this, including the texts and timer keys. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
-record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>, C, R> {
+record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>, C, R>, CallTargets.Fold {
     @Override
     public Applied<Entities<E>, R> apply(Entities<E> entities, C command, Meta meta) {
         EntityState<E> state = (EntityState<E>) entities;
@@ -36,7 +38,16 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                         key,
                         null,
                         command,
-                        meta);
+                        meta,
+                        null);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // a fold only receives its own commands and entities
+    public Applied<?, ?> call(EntityState<?> state, Kind kind, String key, Object command, Meta meta, Calls caller) {
+        Applied<?, ?> result = apply((EntityState<E>) state, kind, key, null, (C) command, meta, caller);
+        StateMachine.requireDeclaredRejection(CallTargets.typeOf(command), result.rejection());
+        return result;
     }
 
     /**
@@ -45,35 +56,45 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
      */
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the table holds what the folds have returned
     Applied<Entities<E>, R> apply(
-            EntityState<E> state, Kind kind, String key, @Nullable String former, C command, Meta meta) {
-        EntitySchema<E> schema = state.schema();
-        Kinds kinds = Kinds.of(schema);
-        Cells.Cell cell = kinds.arePlain() ? null : kind.cell(state.table(), key);
+            EntityState<E> state,
+            Kind kind,
+            String key,
+            @Nullable String former,
+            C command,
+            Meta meta,
+            @Nullable Calls caller) {
+        Kinds kinds = Kinds.of(state.schema());
+        Cells.Cell cell = kinds.arePlain() && caller == null ? null : kind.cell(state.table(), key);
+        EntityRows rows = new EntityRows(state, kind, key, meta, caller);
+        if (cell != null && caller != null) {
+            rows.countRead(cell.stored().length);
+        }
         EntityTable.Slot slot = kind.slot(state.table(), key, cell);
         Object stored = slot.entity();
         E successor = former == null ? null : (E) stored;
         Object own = former == null ? stored : null;
         E before = (E) (own != null ? own : state.table().copyOf(kind.initial()));
-        EntityRows rows = new EntityRows(kinds, kind, key, state.table(), meta);
         if (successor != null) {
             rows.hideStored();
         }
         Applied<E, R> result = run(before, before == kind.initial() && own == null, rows, command, meta);
-        for (Action action : result.actions()) {
-            // Its receiver would reject it after this entity has changed, and nobody would be told.
-            if (action instanceof Action.Emit emit
-                    && kinds.ofCommand(Request.unwrap(emit.effect())) != null
-                    && schema.keyOf(emit.effect()) == null) {
-                if (command instanceof Response<?, ?>) {
-                    throw Refusals.of(InvalidKeys.OF_RECEIVER); // keeps the answer pending
-                }
-                return FoldWarnings.refused(state, command, InvalidKeys.OF_RECEIVER);
+        Applied<E, R> aborted =
+                caller == null && rows.calledCommands() == null ? null : rejectionOfAll(rows, result, command, key);
+        if (aborted != null ? InvalidKeys.isRefusal(aborted) : sendsToInvalidKey(state.schema(), result)) {
+            if (command instanceof Response<?, ?>) {
+                throw Refusals.of(InvalidKeys.OF_RECEIVER); // keeps the answer pending
             }
+            return FoldWarnings.refused(state, command, InvalidKeys.OF_RECEIVER);
         }
-        if (successor != null) {
-            if (leavesData(kind, rows, result)) {
-                FoldWarnings.successorProtected(state.table(), command, key);
-            }
+        if (aborted != null && caller != null) {
+            return rejectionIn(state, aborted);
+        }
+        if (aborted != null) {
+            // The entity is stored as it was, which makes it the owner of the idempotency key and of any answer.
+            rows.rollBackTo(state);
+            result = rejectionIn((E) Objects.requireNonNullElse(slot.entity(), kind.initial()), aborted);
+        } else if (successor != null) {
+            checkSparing(kind, rows, result, command, key);
             result = sparing(successor, rows, result);
         } else if (result.reason() != null && !keepsRows(rows)) {
             checkRollBack(rows, before, result, command, key);
@@ -99,12 +120,81 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
             rows.reindexEntity(cell, after, meta.version());
         }
         EntityTable.Slot current = rows.table() == state.table() ? slot : kind.slot(rows.table(), key, cell);
+        return finish(
+                state.with(current.with(after, meta.index())), rows, result, actions, caller == null ? 0 : meta.step());
+    }
+
+    private Applied<Entities<E>, R> finish(
+            EntityState<E> written, EntityRows rows, Applied<E, R> result, List<Action> own, int step) {
+        EntityState<E> state = written;
+        if (step > 0) {
+            Cells cells = (Cells) written.table();
+            rows.settle(cells.writtenBytes());
+            int effects = 0;
+            for (Action action : own) {
+                effects += action instanceof Action.Emit ? 1 : 0;
+            }
+            state = effects == 0 ? written : written.with(cells.endingCall(step, effects));
+        }
+        Calls calls = rows.calledCommands();
         return new Applied<>(
-                state.with(current.with(after, meta.index())),
+                state,
                 result.reply(),
                 result.reason(),
                 result.rejection(),
-                actions);
+                calls == null ? own : calls.followedBy(own));
+    }
+
+    /** The receiver would reject the command after this entity has changed, and nobody would be told. */
+    private static boolean sendsToInvalidKey(EntitySchema<?> schema, Applied<?, ?> result) {
+        for (Action action : result.actions()) {
+            if (action instanceof Action.Emit emit
+                    && Kinds.of(schema).ofCommand(Request.unwrap(emit.effect())) != null
+                    && schema.keyOf(emit.effect()) == null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** For a fold that calls or is called: its own rejection, or else the first that it has ignored, or null. */
+    private @Nullable Applied<E, R> rejectionOfAll(EntityRows rows, Applied<E, R> result, C command, String key) {
+        Calls calls = rows.calledCommands();
+        Applied<?, ?> ignored = calls == null || result.reason() != null ? null : calls.rejection();
+        if (result.reason() == null && ignored == null) {
+            return null;
+        }
+        if (rows.onRejection() == OnRejection.KEEP || (ignored != null && command instanceof Response<?, ?>)) {
+            FoldWarnings.allDiscarded(rows.table(), command, key);
+        }
+        if (ignored == null) {
+            return rejectionIn(result.state(), result);
+        }
+        Object value = ignored.rejection();
+        Class<?> declared = value == null ? null : TypeArguments.of(CallTargets.typeOf(command), Rejects.class);
+        return new Applied<>(
+                result.state(),
+                null,
+                ignored.reason(),
+                declared != null && declared.isInstance(value) ? value : null,
+                List.of());
+    }
+
+    private <S> Applied<S, R> rejectionIn(S state, Applied<?, ?> rejected) {
+        return new Applied<>(state, null, rejected.reason(), rejected.rejection(), List.of());
+    }
+
+    /** Calls must not take effect without the changes of their caller. The refusal keeps the answer pending. */
+    private void checkSparing(Kind kind, EntityRows rows, Applied<E, R> result, C command, String key) {
+        boolean leavesData = leavesData(kind, rows, result);
+        if (rows.calledCommands() != null && (leavesData || rows.hasPut())) {
+            throw Refusals.of(
+                    "The sender " + key
+                            + " was deleted, and another entity has its key, so the fold of this answer cannot both call commands and store data. Let it return the initial entity when it receives that.");
+        }
+        if (leavesData) {
+            FoldWarnings.successorProtected(rows.table(), command, key);
+        }
     }
 
     private static boolean leavesData(Kind kind, EntityRows rows, Applied<?, ?> result) {
@@ -113,7 +203,7 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
                         && (rows.hasPut() || !rows.table().isUnchanged(kind.initial(), result.state())));
     }
 
-    /** Keeps only effects and events. The successor is stored as it was, which makes its key their owner. */
+    /** Keeps only calls, effects and events. The successor is stored as it was, which makes its key their owner. */
     private Applied<E, R> sparing(E successor, EntityRows hidden, Applied<E, R> result) {
         hidden.rollBack();
         List<Action> outgoing = result.actions().stream()

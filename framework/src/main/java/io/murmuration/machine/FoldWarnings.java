@@ -18,6 +18,14 @@ final class FoldWarnings {
                         + " (choose with Rows.keepOnRejection or Rows.discardOnRejection) entity=" + key);
     }
 
+    static void allDiscarded(EntityTable table, Object command, String key) {
+        warn(
+                table,
+                "a rejection discards all that the fold of " + nameOf(command) + " has done"
+                        + " (a fold that calls or is called is all or nothing; to keep something, check with Rows.query before the first call) entity="
+                        + key);
+    }
+
     static void successorProtected(EntityTable table, Object answer, String key) {
         warn(
                 table,

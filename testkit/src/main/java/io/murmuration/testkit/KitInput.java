@@ -11,6 +11,9 @@ sealed interface KitInput {
     /** A caller's command, with its idempotency key or null. */
     record Submit(@Nullable String key, Command<?> command) implements KitInput {}
 
+    /** Later submitted commands have this caller, or none. */
+    record Caller(@Nullable String name) implements KitInput {}
+
     /** A command from another shard. */
     record Receive(Command<?> command) implements KitInput {}
 

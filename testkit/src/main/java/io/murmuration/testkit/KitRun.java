@@ -7,6 +7,8 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CombinedKeys;
@@ -37,6 +39,7 @@ final class KitRun<S> {
     private final List<KitOutcome> outcomes = new ArrayList<>();
     private LogTime time = START;
     private long next = 1;
+    private @Nullable Source caller;
 
     /** Applies an entry, and checks what it does to the state. */
     interface EntryCheck {
@@ -88,10 +91,12 @@ final class KitRun<S> {
 
     private void take(KitInput input) {
         if (input instanceof KitInput.Submit submit) {
-            submit(submit.key(), submit.command());
+            submit(caller, submit.key(), submit.command());
+        } else if (input instanceof KitInput.Caller named) {
+            caller = named.name() == null ? null : new Source.Caller(named.name());
         } else if (input instanceof KitInput.Receive receive) {
             replica.receivesAt(next);
-            submit(null, receive.command());
+            submit(null, null, receive.command());
         } else if (input instanceof KitInput.Pass pass) {
             fireUntil(pass.until().elapsedMillis());
             time = pass.until();
@@ -113,14 +118,14 @@ final class KitRun<S> {
         }
     }
 
-    private void submit(@Nullable String key, Command<?> command) {
+    private void submit(@Nullable Source source, @Nullable String key, Command<?> command) {
         Encoded encoded = encoded(command);
         if (key != null) {
             encoded = new KeyedCommand(CombinedKeys.spellingsOf(key), values.fingerprint(command, encoded), encoded)
                     .wrapped();
         }
         try {
-            apply(new Payload.Proposed(KitReplica.SESSION, next, next, encoded), command);
+            apply(new Payload.Proposed(KitReplica.SESSION, next, next, SourcedCommand.wrap(source, encoded)), command);
         } catch (FoldFailed failure) {
             KitRun.<RuntimeException>rethrow(Objects.requireNonNull(failure.getCause()));
         }

@@ -186,6 +186,28 @@ public final class ShardedTestKit<S> {
                 .toList();
     }
 
+    /**
+     * Gives the commands of all later {@code given} and {@code when} steps a
+     * {@link io.murmuration.machine.Meta#caller}. As in a group, timers and sent commands have none.
+     *
+     * @param name 1 to 256 characters of valid Unicode
+     * @return a kit with that caller
+     * @throws IllegalArgumentException if the name is invalid
+     * @since 0.5.0
+     */
+    public ShardedTestKit<S> asCaller(String name) {
+        return checked(shards.stream().map(shard -> shard.asCaller(name)).toList());
+    }
+
+    /**
+     * {@return a kit whose later commands have no caller}
+     *
+     * @since 0.5.0
+     */
+    public ShardedTestKit<S> withoutCaller() {
+        return checked(shards.stream().map(StateMachineTestKit::withoutCaller).toList());
+    }
+
     private List<Sent> sent() {
         List<Sent> all = new ArrayList<>();
         for (int shard = 0; shard < shards.size(); shard++) {

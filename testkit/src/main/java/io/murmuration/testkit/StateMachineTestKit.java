@@ -3,6 +3,7 @@ package io.murmuration.testkit;
 import io.murmuration.core.apply.LogTime;
 import io.murmuration.core.apply.leader.SentCommands;
 import io.murmuration.core.model.Codec;
+import io.murmuration.core.model.ManagedState;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
@@ -228,6 +229,31 @@ public final class StateMachineTestKit<S> {
      */
     public StateMachineTestKit<S> passing(Duration passed) {
         return passed(passed).withoutExceptionSince(this);
+    }
+
+    /**
+     * Gives the commands of all later {@code given} and {@code when} steps a
+     * {@link io.murmuration.machine.Meta#caller}. As in a group, timers and sent commands have none.
+     *
+     * @param name 1 to 256 characters of valid Unicode
+     * @return a kit with that caller
+     * @throws IllegalArgumentException if the name is invalid
+     * @since 0.5.0
+     */
+    public StateMachineTestKit<S> asCaller(String name) {
+        if (!ManagedState.nameOf(name).equals(name)) {
+            throw new IllegalArgumentException("The name of a caller must have 1 to 256 characters of valid Unicode.");
+        }
+        return new StateMachineTestKit<>(machine, codec, with(List.of(new KitInput.Caller(name))), time, end);
+    }
+
+    /**
+     * {@return a kit whose later commands have no caller}
+     *
+     * @since 0.5.0
+     */
+    public StateMachineTestKit<S> withoutCaller() {
+        return new StateMachineTestKit<>(machine, codec, with(List.of(new KitInput.Caller(null))), time, end);
     }
 
     private StateMachineTestKit<S> passed(Duration passed) {

@@ -16,6 +16,8 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.Members;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
+import io.murmuration.core.model.request.Source;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.table.TableFailed;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.internal.FoldRules;
@@ -23,6 +25,7 @@ import io.murmuration.machine.internal.PendingUpgrade;
 import io.murmuration.machine.spi.EntityState;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -174,10 +177,13 @@ public final class AppliedState<S> {
         if (schema != null) {
             schema.written(edits);
         }
+        Optional<String> caller = change.meta().caller();
         history.add(
                 next.entry().id(),
                 next.time(),
-                change.command(),
+                caller.isEmpty()
+                        ? change.command()
+                        : SourcedCommand.wrap(new Source.Caller(caller.get()), change.command()),
                 change.result().reply());
     }
 

@@ -101,6 +101,9 @@ public record Change(
     /** The approximate heap that a kept change takes. An action is held both decoded and encoded. */
     long bytes() {
         long bytes = (long) OVERHEAD_BYTES + command.size() + ReplyLimits.size(result.reply());
+        if (meta.caller().isPresent()) {
+            bytes += ACTION_OVERHEAD_BYTES + 2L * meta.caller().get().length();
+        }
         for (int at = 0; at < edits.size(); at++) {
             bytes += edits.get(at).bytes();
         }

@@ -10,6 +10,7 @@ import io.murmuration.machine.Command;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.FoldRules;
 import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.internal.Refusals;
@@ -87,16 +88,18 @@ public final class Evaluator<S> {
         Applied<S, ?> result = fold(command, meta, rules, dryRuns || state.logsResults());
         // A logged result is the same on all replicas, so they compare no digests of its values.
         OutcomeChain chain = state.logsResults() ? null : state.outcomes();
+        Object after = Objects.requireNonNull(result.state());
+        RowTable table = RowTable.of(after);
+        List<CalledFold> emitters =
+                table == null || result.actions().isEmpty() ? List.of() : table.emittersAt(meta.index());
         List<ManagedTables.Prepared> actions;
         ReplyEncoder.CommandResult outcome;
         try {
-            actions = ManagedTables.prepare(result.actions(), codec, chain);
+            actions = ManagedTables.prepare(result.actions(), emitters, codec, chain);
             outcome = replies.outcome(command, result, chain);
         } catch (Throwable thrown) {
             throw failure(command, meta, thrown);
         }
-        Object after = Objects.requireNonNull(result.state());
-        RowTable table = RowTable.of(after);
         return new Change(
                 meta,
                 encoded,
@@ -116,7 +119,16 @@ public final class Evaluator<S> {
             elapsed = Duration.ofMillis(time.elapsedMillis());
         }
         long stamp = state.rules().stampsIds() ? next.time().clockMillis() : 0;
-        return new Meta(next.index(), next.entry().term(), instant, elapsed, groupId, state.managed().version, stamp);
+        return new Meta(
+                next.index(),
+                next.entry().term(),
+                instant,
+                elapsed,
+                groupId,
+                state.managed().version,
+                stamp,
+                next.caller(),
+                0);
     }
 
     /** Folds a kept change's command again for any observers, because they receive decoded values. */

@@ -17,6 +17,8 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.table.RowCounters;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Meta;
+import io.murmuration.machine.internal.CalledFold;
+import io.murmuration.machine.internal.Calls;
 import io.murmuration.machine.internal.Carrier;
 import io.murmuration.machine.internal.Refusals;
 import java.util.ArrayList;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * become rows, so nothing may keep a reference to them. Not thread-safe.
  */
 public final class ManagedTables {
+
+    private final ManagedRows rows;
 
     public Timers timers;
     public EffectBacklog effects;
@@ -52,10 +56,16 @@ public final class ManagedTables {
      *
      * @param value the timer's command, the effect or the event; null for a cancellation
      * @param digest a digest of the value, equal on all replicas that have not diverged
+     * @param emitter null except for the effect of a called fold
      */
-    public record Prepared(Action action, @Nullable Encoded value, long digest) {}
+    public record Prepared(
+            Action action,
+            @Nullable Encoded value,
+            long digest,
+            @Nullable CalledFold emitter) {}
 
     ManagedTables(ManagedState state, ManagedRows rows) {
+        this.rows = rows;
         RowCounters counters = state.rows();
         timers = counters == null ? new HeapTimers(state.timers()) : new RowTimers(rows, counters.timers());
         effects = counters == null ? new HeapEffects(state.effects()) : new RowEffects(rows, counters.effects());
@@ -115,21 +125,24 @@ public final class ManagedTables {
     /**
      * Encodes a fold's actions, with digests for any chain. Changes nothing, and throws if a value cannot be encoded.
      */
-    static List<Prepared> prepare(List<Action> actions, Codec codec, @Nullable OutcomeChain chain) {
+    static List<Prepared> prepare(
+            List<Action> actions, List<CalledFold> emitters, Codec codec, @Nullable OutcomeChain chain) {
         if (actions.isEmpty()) {
             return List.of();
         }
         List<Prepared> all = new ArrayList<>(actions.size());
+        int emitted = 0;
         for (Action action : actions) {
             Object value = valueOf(action);
             if (value == null) {
-                all.add(new Prepared(action, null, 0));
+                all.add(new Prepared(action, null, 0, null));
             } else {
                 Encoded encoded = encode(action, value, codec);
                 all.add(new Prepared(
                         action,
                         encoded,
-                        chain == null ? 0 : chain.digest(encoded.manifest(), codec.canonical(value, encoded))));
+                        chain == null ? 0 : chain.digest(encoded.manifest(), codec.canonical(value, encoded)),
+                        action instanceof Action.Emit && emitted < emitters.size() ? emitters.get(emitted++) : null));
             }
         }
         return all;
@@ -182,6 +195,7 @@ public final class ManagedTables {
     /** Performs the actions of the entry that was just added to the chain. */
     void perform(List<Prepared> actions, Meta meta, OutcomeChain chain, LevelRules rules, @Nullable FeedRows feed) {
         int emitted = 0;
+        Meta emitting = meta;
         for (int at = 0; at < actions.size(); at++) {
             Prepared each = actions.get(at);
             String key = each.action().key();
@@ -200,10 +214,17 @@ public final class ManagedTables {
                 }
                 chain.addAction(key, OutcomeChain.PUBLISHED, each.digest());
             } else {
+                CalledFold called = each.emitter();
+                int step = called == null ? 0 : called.step();
+                if (step != emitting.step()) {
+                    emitting = Calls.atStep(meta, step);
+                    emitted = 0;
+                }
                 emitted++;
+                rows.emittedBy(called);
                 long elapsed = rules.agesEffects() ? meta.elapsed().toMillis() : ManagedState.Effect.UNKNOWN;
                 effects.add(new ManagedState.Effect(
-                        key, meta.id(-emitted), meta.index(), meta.time().toEpochMilli(), value, elapsed));
+                        key, emitting.id(-emitted), meta.index(), meta.time().toEpochMilli(), value, elapsed));
                 chain.addAction(key, OutcomeChain.EMITTED, each.digest());
             }
         }

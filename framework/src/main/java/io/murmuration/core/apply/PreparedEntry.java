@@ -12,6 +12,7 @@ import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.request.KeyedCommand;
 import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.core.model.request.SystemCommand;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +90,12 @@ public record PreparedEntry(
 
     public long index() {
         return entry.index();
+    }
+
+    Optional<String> caller() {
+        return payload instanceof Payload.Proposed proposed
+                ? SourcedCommand.callerOf(proposed.command())
+                : Optional.empty();
     }
 
     Reply.@Nullable Aborted aborted() {

@@ -6,6 +6,7 @@ import io.murmuration.core.model.Codec;
 import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.Entry;
 import io.murmuration.core.model.EntryId;
+import io.murmuration.core.model.request.SourcedCommand;
 import io.murmuration.machine.Changed;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Meta;
@@ -108,7 +109,7 @@ final class WatchHistory {
         newest = index;
     }
 
-    /** Adds an applied command. */
+    /** Adds an applied command, which is wrapped with any caller. */
     void add(EntryId id, LogTime time, Encoded command, Reply reply) {
         newest = id.index();
         if (bytesMax == 0) {
@@ -222,8 +223,8 @@ final class WatchHistory {
                 kept instanceof Encoded shared ? shared : new Encoded(ofCommand(serializers), (String) kept, command);
         Object outcome = Objects.requireNonNull(outcomes[at]);
         return new Changed(
-                meta,
-                (Command<?>) codec.decode(encoded),
+                SourcedCommand.callerOf(encoded).map(meta::withCaller).orElse(meta),
+                (Command<?>) codec.decode(SourcedCommand.unwrap(encoded)),
                 outcome instanceof String manifest
                         ? replied(new Encoded(
                                 ofReply(serializers),

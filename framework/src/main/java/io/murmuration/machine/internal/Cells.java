@@ -83,6 +83,11 @@ public interface Cells extends EntityTable {
     /** In a dry run, has the leader log a warning about the current fold. It never affects a result. */
     default void warn(String sentence) {}
 
+    /** Notes that the last write has ended a {@link CalledFold}. */
+    default Cells endingCall(int step, int effects) {
+        return this;
+    }
+
     /** The size of the value that the last {@link #with} has stored, or 0. */
     default int writtenBytes() {
         return 0;

@@ -1,16 +1,20 @@
 package io.murmuration.machine.internal;
 
+import io.murmuration.machine.Answer;
+import io.murmuration.machine.Command;
 import io.murmuration.machine.Index;
 import io.murmuration.machine.KeyRange;
 import io.murmuration.machine.Keys;
 import io.murmuration.machine.Meta;
 import io.murmuration.machine.Page;
+import io.murmuration.machine.Query;
 import io.murmuration.machine.RowPage;
 import io.murmuration.machine.RowRange;
 import io.murmuration.machine.Rows;
 import io.murmuration.machine.Table;
 import io.murmuration.machine.internal.CellKeys.Space;
 import io.murmuration.machine.internal.Cells.Cell;
+import io.murmuration.machine.spi.EntityState;
 import io.murmuration.machine.spi.EntityTable;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The implementation of {@link Rows}. Its limits in rows hold on every replica. Those in bytes hold only in dry runs
- * and queries, because sizes differ between releases. Not thread-safe.
+ * and queries, because sizes differ between releases. Called folds and queries share the limits of their caller. Not
+ * thread-safe.
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public final class EntityRows implements Rows {
@@ -34,22 +39,28 @@ public final class EntityRows implements Rows {
     private static final int BYTES_MAX = 4 << 20;
     private static final int ROW_BYTES_MAX = 128 << 10;
 
-    private final Kinds kinds;
-    private final Kind kind;
-    private final String entity;
-    private final EntityTable initial;
+    final Kinds kinds;
+    final Kind kind;
+    final String entity;
 
     /** Null in a query. */
-    private final @Nullable Meta meta;
+    final @Nullable Meta meta;
+
+    /** Null unless another fold or query has called this one. */
+    final @Nullable Calls caller;
+
+    /** The state at the start, or after the last called command. */
+    private EntityState<?> base;
 
     // Created on demand, because most folds use no rows.
     private @Nullable CellWriter writer;
     private @Nullable Map<String, String> generations;
+    private @Nullable Calls calls;
 
     /** The rows that were found last, and have not been written since. */
     private final List<Cell> found = new ArrayList<>(0);
 
-    private @Nullable RuntimeException failure;
+    private @Nullable Throwable failure;
     private int reads;
     private int writes;
     private long readBytes;
@@ -68,17 +79,61 @@ public final class EntityRows implements Rows {
     }
 
     /** The rows of an entity, for a fold or, without {@code meta}, for a query. */
-    public EntityRows(Kinds kinds, Kind kind, String entity, EntityTable table, @Nullable Meta meta) {
-        this.kinds = kinds;
+    public EntityRows(EntityState<?> state, Kind kind, String entity, @Nullable Meta meta, @Nullable Calls caller) {
+        this.kinds = Kinds.of(state.schema());
         this.kind = kind;
         this.entity = entity;
-        this.initial = table;
+        this.base = state;
+        this.caller = caller;
         this.meta = meta;
     }
 
     /** The table with the changes so far. */
     public EntityTable table() {
-        return writer == null ? initial : writer.cells();
+        return writer == null ? base.table() : writer.cells();
+    }
+
+    EntityState<?> state() {
+        return writer == null ? base : base.with(writer.cells());
+    }
+
+    /** Drops the writer, whose table and catalogs a called fold makes stale. The state includes its changes. */
+    void continueFrom(EntityState<?> state) {
+        settle(0);
+        base = state;
+    }
+
+    /** Ends the writer's work, and counts it together with an entity of this size. */
+    public void settle(int entityBytes) {
+        root().calls().settledBytes += entityBytes + (writer == null ? 0 : writer.bytes());
+        writer = null;
+        countWritten();
+    }
+
+    private EntityRows root() {
+        return caller == null ? this : caller.root.rows;
+    }
+
+    private Calls calls() {
+        if (calls == null) {
+            calls = new Calls(this);
+        }
+        return calls;
+    }
+
+    /** The commands that the fold has called, or null if there are none. */
+    public @Nullable Calls calledCommands() {
+        return calls != null && calls.hasCommands() ? calls : null;
+    }
+
+    @Override
+    public <R> Answer<R> call(Command<R> command) {
+        return guarded(() -> calls().call(command));
+    }
+
+    @Override
+    public <R> R query(Query<R> query) {
+        return guarded(() -> calls().query(query));
     }
 
     /** Whether the fold has put a row. */
@@ -89,8 +144,13 @@ public final class EntityRows implements Rows {
     /** Throws the first failure again. It may be local to this replica, so no fold may catch it and continue. */
     public void requireIntact() {
         if (failure != null) {
-            throw failure;
+            EntityRows.<RuntimeException>rethrow(failure);
         }
+    }
+
+    @SuppressWarnings("unchecked") // a called fold in Kotlin or Scala may throw a checked exception
+    private static <T extends Throwable> void rethrow(Throwable thrown) throws T {
+        throw (T) thrown;
     }
 
     /** Whether the fold has put a row, or deleted one that existed. */
@@ -121,7 +181,14 @@ public final class EntityRows implements Rows {
         }
     }
 
-    /** Undoes all changes. */
+    /** Undoes all changes, including those of called folds. */
+    public void rollBackTo(EntityState<?> start) {
+        rollBack();
+        base = start;
+        calls = null;
+    }
+
+    /** Undoes the changes since the last called command, if any. */
     public void rollBack() {
         writer = null;
         hasPut = false;
@@ -142,7 +209,6 @@ public final class EntityRows implements Rows {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // put has checked the type
     public <T> RowPage<T> page(RowRange<T> range) {
         return guarded(() -> {
             RangeSpec<T> spec = RangeSpec.of(range);
@@ -155,17 +221,7 @@ public final class EntityRows implements Rows {
                 Catalog.requireTrusted(cells(), source.index());
             }
             List<Page.Entry<T>> entries = new ArrayList<>();
-            long before = readBytes;
-            PageSource.Visitor filler = (position, cell, bytes) -> {
-                if (PageQuery.isFull(
-                        entries.size(),
-                        meta == null ? readBytes - before + bytes : 0,
-                        spec.positions().limit())) {
-                    return false;
-                }
-                countRead(bytes);
-                return entries.add(new Page.Entry<>(position, (T) cell.value()));
-            };
+            PageSource.Visitor filler = filling(entries, spec.positions().limit());
             KeyRange positions = meta == null ? spec.checkedPositions(entity) : spec.positions();
             Optional<String> next =
                     new PageScan(source, kinds, cells(), positions, filler).within(table, entity, generation(table));
@@ -175,6 +231,20 @@ public final class EntityRows implements Rows {
             Page<T> page = new Page<>(entries, next);
             return meta == null ? spec.answerOf(page, entity) : spec.rowsOf(page, entity);
         });
+    }
+
+    /** Counts and collects the items of a page. Within a fold, their sizes must not decide where it ends. */
+    @SuppressWarnings("unchecked") // put has checked the type
+    <T> PageSource.Visitor filling(List<Page.Entry<T>> entries, int limit) {
+        EntityRows root = root();
+        long before = root.readBytes;
+        return (position, cell, bytes) -> {
+            if (PageQuery.isFull(entries.size(), root.meta == null ? root.readBytes - before + bytes : 0, limit)) {
+                return false;
+            }
+            countRead(bytes);
+            return entries.add(new Page.Entry<>(position, (T) cell.value()));
+        };
     }
 
     @Override
@@ -214,45 +284,60 @@ public final class EntityRows implements Rows {
     }
 
     private boolean write(Relation table, String key, @Nullable Object row) {
-        require(++writes, WRITES_MAX, "writes more than %,d rows");
+        require(++root().writes, WRITES_MAX, "writes more than %,d rows");
         int bytes = writer().setRow(table, take(table, key), row);
-        if (cells().isDryRun()) {
-            if (bytes > ROW_BYTES_MAX) {
-                throw Refusals.of(String.format(
-                        Locale.ROOT,
-                        "The row %s of %s has %,d bytes, and the limit is %,d. Split it.",
-                        key,
-                        table.name(),
-                        bytes,
-                        ROW_BYTES_MAX));
-            }
-            require(writer().bytes(), BYTES_MAX, "writes more than %,d bytes of rows and index entries");
+        if (bytes > ROW_BYTES_MAX && cells().isDryRun()) {
+            throw Refusals.of(String.format(
+                    Locale.ROOT,
+                    "The row %s of %s has %,d bytes, and the limit is %,d. Split it.",
+                    key,
+                    table.name(),
+                    bytes,
+                    ROW_BYTES_MAX));
         }
-        reserveMemory();
+        countWritten();
         return true;
     }
 
-    private void countRead(int bytes) {
-        require(++reads, READS_MAX, "reads more than %,d rows");
-        readBytes += bytes;
-        if (meta == null || cells().isDryRun()) {
-            require(readBytes, BYTES_MAX, "reads more than %,d bytes of rows");
+    private void countWritten() {
+        if (cells().isDryRun()) {
+            require(writtenBytes(), BYTES_MAX, "writes more than %,d bytes of rows and index entries");
+        }
+        reserveMemory();
+    }
+
+    private long writtenBytes() {
+        Calls all = root().calls;
+        return (all == null ? 0 : all.settledBytes) + (writer == null ? 0 : writer.bytes());
+    }
+
+    /** Counts a row or a called entity, before it is decoded. */
+    public void countRead(int bytes) {
+        EntityRows root = root();
+        require(++root.reads, READS_MAX, "reads more than %,d rows");
+        root.readBytes += bytes;
+        if (root.meta == null || cells().isDryRun()) {
+            require(root.readBytes, BYTES_MAX, "reads more than %,d bytes of rows");
         }
         reserveMemory();
     }
 
     private void reserveMemory() {
-        long bytes = readBytes + (writer == null ? 0 : writer.bytes());
-        if (bytes > 2 * heldBytes) {
-            heldBytes = bytes;
+        EntityRows root = root();
+        long bytes = root.readBytes + writtenBytes();
+        if (bytes > 2 * root.heldBytes) {
+            root.heldBytes = bytes;
             cells().awaitDecodeMemory((int) Math.min(bytes, BYTES_MAX));
         }
     }
 
     private void require(long used, int limit, String excess) {
         if (used > limit) {
-            String why = "The " + (meta == null ? "query" : "fold") + " of the entity " + entity + " "
-                    + String.format(Locale.ROOT, excess, limit) + ". Split the work into several steps.";
+            EntityRows root = root();
+            String why = "The " + (root.meta == null ? "query" : "fold") + " of the entity " + root.entity + " "
+                    + String.format(Locale.ROOT, excess, limit)
+                    + (root.calls == null ? "" : ", counting the entities and rows of its calls")
+                    + ". Split the work into several steps.";
             throw limit == BYTES_MAX ? Refusals.of(why) : Refusals.ofInput(why, null);
         }
     }
@@ -264,7 +349,7 @@ public final class EntityRows implements Rows {
                 throw Refusals.ofInput("The command of a machine version uses rows, so it runs as a timer.", null);
             }
             return operation.get();
-        } catch (RuntimeException thrown) {
+        } catch (Throwable thrown) {
             failure = thrown;
             throw thrown;
         }

@@ -30,9 +30,12 @@ public final class Incarnations {
         return sender.equals(ANY) || sender.equals(current(cells, request.kind(), request.sender())) ? null : sender;
     }
 
-    /** The name of the incarnation that follows a deletion. An index never recurs, even after a resharding. */
+    /**
+     * The name of the incarnation that follows a deletion. An index never recurs, even after a resharding. The calls of
+     * one entry can delete a key several times, so the highest byte holds the step.
+     */
     public static String after(Meta deletion) {
-        return Long.toString(deletion.index());
+        return Long.toString(deletion.index() | (long) deletion.step() << 56);
     }
 
     /** The incarnation of the entity that has a key, or of the next one if none has. */

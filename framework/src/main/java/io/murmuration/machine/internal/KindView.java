@@ -59,7 +59,7 @@ public record KindView<E>(EntityState<?> state, Kind own) implements Entities<E>
 
     @Override
     public EntityRows rowsOf(String key) {
-        return new EntityRows(Kinds.of(state.schema()), own, key, state.table(), null);
+        return new EntityRows(state, own, key, null, null);
     }
 
     @Override

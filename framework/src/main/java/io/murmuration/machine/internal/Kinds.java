@@ -25,6 +25,7 @@ public final class Kinds implements Function<Object, String> {
     private final List<Kind> all;
     private final int version;
     private final Partitions partitions;
+    private final CallTargets targets;
     private final Map<String, Relation> tables = new TreeMap<>();
     private final Map<String, Relation> byIndex = new TreeMap<>();
     private final Set<Class<?>> requested = new LinkedHashSet<>();
@@ -35,11 +36,12 @@ public final class Kinds implements Function<Object, String> {
 
     /** Checks that the names are unique, and that the machine's version covers every change of an index. */
     public Kinds(List<Kind> all, int version) {
-        this(all, version, Partitions.NONE);
+        this(all, version, Partitions.NONE, CallTargets.NONE);
     }
 
-    /** Likewise, for a machine that may have partitions. */
-    public Kinds(List<Kind> all, int version, Partitions partitions) {
+    /** Likewise, for a machine that may have partitions and calls. */
+    public Kinds(List<Kind> all, int version, Partitions partitions, CallTargets targets) {
+        this.targets = targets;
         this.partitions = partitions;
         this.version = version;
         this.all = List.copyOf(all);
@@ -165,6 +167,15 @@ public final class Kinds implements Function<Object, String> {
     /** The partition rule, which all kinds share. */
     public Partitions partitions() {
         return partitions;
+    }
+
+    CallTargets targets() {
+        return targets;
+    }
+
+    /** Whether its entities call each other, so that only partitions can divide them among shards. */
+    public boolean hasCalls() {
+        return !targets.equals(CallTargets.NONE);
     }
 
     /** All kinds, beginning with the first. */

@@ -83,9 +83,10 @@ public record Partitions(char separator) {
     /** Like {@link #ofRequest}, but null for any query that reads no page. */
     public <R> @Nullable String ofPage(StateMachine<?> machine, Query<R> query) {
         PageQuery<?, Object, Query<R>, R> page = isDeclared() ? PageQuery.of(machine, query) : null;
-        if (page == null) {
-            return null;
-        }
+        return page == null ? null : ofPage(page, query);
+    }
+
+    <R> @Nullable String ofPage(PageQuery<?, Object, Query<R>, R> page, Query<R> query) {
         PageSource source = page.source().apply(query);
         if (source.listsKind()) {
             return ofRange(page.range().apply(query));

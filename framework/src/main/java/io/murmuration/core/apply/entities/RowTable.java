@@ -8,6 +8,7 @@ import io.murmuration.core.model.hash.Digest;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
 import io.murmuration.core.model.table.TableFailed;
+import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.CellKeys;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.FoldRules;
@@ -99,6 +100,7 @@ public final class RowTable implements Cells, StoredRows {
      * @param edit the same in encoded form
      * @param earlier the previous write of the same fold
      * @param replaced the previous value, or null if that is large
+     * @param called the fold that this write has ended, if it was called and has emitted effects
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Write(
@@ -106,7 +108,8 @@ public final class RowTable implements Cells, StoredRows {
             @Nullable Object entity,
             Edit edit,
             @Nullable Write earlier,
-            byte @Nullable [] replaced) {
+            byte @Nullable [] replaced,
+            @Nullable CalledFold called) {
         public Write {
             replaced = edit.lengthBefore() > DECODED_BYTES_MAX ? null : replaced;
         }
@@ -318,7 +321,7 @@ public final class RowTable implements Cells, StoredRows {
                 byte[] next = entity == null ? Row.DELETED : encode(text, entity);
                 used(next);
                 Edit edit = new Edit(key, value.length, Arrays.equals(value, next) ? null : next);
-                return applyEdit(edit, at).after(new Write(text, entity, edit, writeAt(at), value));
+                return applyEdit(edit, at).after(new Write(text, entity, edit, writeAt(at), value, null));
             }
         };
     }
@@ -388,7 +391,7 @@ public final class RowTable implements Cells, StoredRows {
         }
         Edit edit = new Edit(key, cell.stored().length, Arrays.equals(cell.stored(), next) ? null : next);
         return applyEdit(edit, at)
-                .after(new Write(new String(key, ISO_8859_1), value, edit, writeAt(at), cell.stored()));
+                .after(new Write(new String(key, ISO_8859_1), value, edit, writeAt(at), cell.stored(), null));
     }
 
     @Override
@@ -497,6 +500,25 @@ public final class RowTable implements Cells, StoredRows {
     /** The last write of the fold at a log index, if it has returned this table; otherwise null. */
     public @Nullable Write writeAt(long at) {
         return at == index ? write : null;
+    }
+
+    @Override
+    public Cells endingCall(int step, int effects) {
+        Write last = Objects.requireNonNull(write);
+        CalledFold called = new CalledFold(last.edit().key(), step, effects);
+        return after(new Write(last.key(), last.entity(), last.edit(), last.earlier(), last.replaced(), called));
+    }
+
+    /** The called fold behind each effect of that fold, in order. Its own effects follow, and are not listed. */
+    public List<CalledFold> emittersAt(long at) {
+        List<CalledFold> emitters = null;
+        for (Write each = writeAt(at); each != null; each = each.earlier()) {
+            if (each.called() != null) {
+                emitters = emitters == null ? new ArrayList<>() : emitters;
+                emitters.addAll(0, Collections.nCopies(each.called().effects(), each.called()));
+            }
+        }
+        return emitters == null ? List.of() : emitters;
     }
 
     /** All writes of that fold, oldest first. */

@@ -64,5 +64,8 @@ final class Operations {
     /** After a {@link #REPLACE}, the replaced value as a {@link Delta} from the new one, for the check of indices. */
     static final int REPLACED_VALUE = 16;
 
+    /** The key of a called entity, its fold's step, and how many of the following effects that fold has emitted. */
+    static final int CALLED = 17;
+
     private Operations() {}
 }

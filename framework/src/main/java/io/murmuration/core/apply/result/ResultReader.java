@@ -16,6 +16,7 @@ import io.murmuration.core.model.Encoded;
 import io.murmuration.core.model.EncodedState;
 import io.murmuration.machine.Action;
 import io.murmuration.machine.Command;
+import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.Cells;
 import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.spi.EntityState;
@@ -57,6 +58,8 @@ public final class ResultReader {
     private @Nullable Encoded command;
     private @Nullable String timer;
     private long contents;
+    private @Nullable CalledFold called;
+    private int calledEffects;
 
     /** Stands for the value of an action, which is stored as it was logged. */
     private enum Undecoded implements Command<Void> {
@@ -113,6 +116,10 @@ public final class ResultReader {
             case Operations.REPLACED_VALUE -> keepLogged(in.bytes());
             case Operations.PATCH -> patch(in.bytes(), in.number(), in.bytes());
             case Operations.OWNER -> edits.add(new RowTable.Edit(in.bytes(), 0, null));
+            case Operations.CALLED -> {
+                called = new CalledFold(in.bytes(), (int) in.number(), (int) in.number());
+                calledEffects = called.effects();
+            }
             case Operations.SCHEDULE ->
                 act(new Action.Schedule(in.text(), Duration.ofMillis(in.number()), Undecoded.VALUE), in.encoded());
             case Operations.CANCEL -> act(new Action.Cancel(in.text()), null);
@@ -183,7 +190,8 @@ public final class ResultReader {
     }
 
     private void act(Action action, @Nullable Encoded value) {
-        actions.add(new ManagedTables.Prepared(action, value, 0));
+        boolean ofCall = action instanceof Action.Emit && calledEffects-- > 0;
+        actions.add(new ManagedTables.Prepared(action, value, 0, ofCall ? called : null));
     }
 
     private Object decode(Encoded whole) {

@@ -16,6 +16,7 @@ import io.murmuration.core.model.EncodedState;
 import io.murmuration.core.model.Payload;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.machine.Action;
+import io.murmuration.machine.internal.CalledFold;
 import io.murmuration.machine.internal.LoggedWrapper;
 import io.murmuration.machine.internal.Refusals;
 import io.murmuration.machine.spi.EntityState;
@@ -95,7 +96,16 @@ public final class ResultWriter {
             writeOwner(out, change.edits());
         }
         out.reserve((int) actionBytes);
+        int step = 0;
         for (int at = 0; at < change.actions().size(); at++) {
+            CalledFold called = change.actions().get(at).emitter();
+            if (called != null && called.step() != step) {
+                step = called.step();
+                out.number(Operations.CALLED)
+                        .bytes(called.entity())
+                        .number(step)
+                        .number(called.effects());
+            }
             writeAction(out, change.actions().get(at));
         }
         if (out.size() >= Payload.Evaluated.RESULT_BYTES_MAX) {

@@ -4,6 +4,7 @@ import io.murmuration.core.apply.entities.EntityStore;
 import io.murmuration.core.apply.entities.RowTable;
 import io.murmuration.core.model.table.Row;
 import io.murmuration.core.model.table.RowCursor;
+import io.murmuration.machine.internal.CalledFold;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class ManagedRows {
     private long index;
     private long writtenBytes;
     private byte[] owner = NO_OWNER;
+    private @Nullable CalledFold emitter;
     private boolean hasMarkers;
 
     public ManagedRows(EntityStore store) {
@@ -42,9 +44,10 @@ public final class ManagedRows {
         index = entryIndex;
         writtenBytes = 0;
         owner = NO_OWNER;
+        emitter = null;
     }
 
-    /** The entry's fold has written this key, which counts if it is that of an entity. */
+    /** The entry's fold has written this key, which counts if it is that of an entity. Its own entity comes last. */
     public void ownedBy(byte[] entity) {
         owner = Row.isEntity(entity) ? entity : owner;
     }
@@ -62,6 +65,15 @@ public final class ManagedRows {
     /** The heap that the entry's writes take. */
     public long writtenBytes() {
         return writtenBytes;
+    }
+
+    /** The following effects belong to the entity of a called fold or, given null, to that of the entry. */
+    public void emittedBy(@Nullable CalledFold called) {
+        emitter = called;
+    }
+
+    byte[] effectOwner() {
+        return emitter == null ? owner : emitter.entity();
     }
 
     byte[] owner() {

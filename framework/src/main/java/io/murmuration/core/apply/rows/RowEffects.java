@@ -68,7 +68,7 @@ public final class RowEffects extends EffectBacklog {
         String name = ManagedState.nameOf(effect.key());
         Queue queue = queue(name);
         long own = sequence++;
-        rows.insert(RowKind.EFFECT.key(own), RowFormat.ofEffect(rows.owner(), effect));
+        rows.insert(RowKind.EFFECT.key(own), RowFormat.ofEffect(rows.effectOwner(), effect));
         if (queue == null) {
             Row none = new Row(RowKind.EFFECT_QUEUE.named(name), Row.DELETED);
             update(name, new Queue(none, new QueueSize(0, 0), own), effect, 1, own);

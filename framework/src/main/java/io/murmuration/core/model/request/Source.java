@@ -4,7 +4,7 @@ import io.murmuration.core.model.ManagedState;
 import io.murmuration.core.model.RestorePoint;
 import java.util.UUID;
 
-/** What has caused a log entry, from outside its group. Applying the entry ignores it. */
+/** What has caused a log entry, from outside its group. Its fold sees a caller, but no dependency. */
 public sealed interface Source {
     /** An authenticated caller. A name that is long or not valid Unicode is replaced by its hash. */
     record Caller(String name) implements Source {

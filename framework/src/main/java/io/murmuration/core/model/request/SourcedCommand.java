@@ -5,6 +5,7 @@ import io.murmuration.core.model.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,15 @@ public final class SourcedCommand {
         return in.get() == CALLER
                 ? new Source.Caller(new String(logged.bytes(), in.position(), in.remaining(), StandardCharsets.UTF_8))
                 : new Source.Dependency(new UUID(in.getLong(), in.getLong()), in.getLong());
+    }
+
+    /** The name in a source that is a caller. */
+    public static Optional<String> callerOf(Encoded logged) {
+        return hasSource(logged)
+                        && logged.bytes()[HEADER_BYTES] == CALLER
+                        && sourceOf(logged) instanceof Source.Caller caller
+                ? Optional.of(caller.name())
+                : Optional.empty();
     }
 
     /** Removes any source. Malformed bytes are returned unchanged, and no codec can decode them. */
