@@ -100,6 +100,10 @@ final class Failures {
 
     private Problem rejected(NotAppliedException.Rejected rejected, Source source) {
         if (rejected instanceof NotAppliedException.FoldThrew) {
+            String call = RefusalCause.ofCall(rejected.reason());
+            if (call != null) {
+                return Problem.of(Code.INVALID, Outcome.REJECTED, call);
+            }
             RefusalCause cause = RefusalCause.of(rejected.reason());
             return cause.isOfRange()
                     ? invalidRange(cause, Outcome.REJECTED)
@@ -137,6 +141,7 @@ final class Failures {
         RefusalCause cause = ofQuery || failure instanceof NotAppliedException.Overloaded
                 ? RefusalCause.of(failure.getMessage())
                 : RefusalCause.OTHER;
+        String call = ofQuery ? RefusalCause.ofCall(failure.getMessage()) : null;
         boolean broken = RefusalCause.isOfBrokenIndex(failure.getMessage());
         if (failure instanceof NotAppliedException.Overloaded overloaded
                 && cause != RefusalCause.INDEX_NOT_READY
@@ -153,6 +158,8 @@ final class Failures {
         } else if (cause == RefusalCause.INDEX_NOT_READY) {
             remind(cause, source, failure);
             return retry(Code.UNAVAILABLE, outcome, index + "is being built.");
+        } else if (call != null && outcome != Outcome.APPLIED) {
+            return Problem.of(Code.INVALID, outcome, call);
         } else if (cause.isOfRange() && outcome != Outcome.APPLIED) {
             return invalidRange(cause, outcome);
         } else if (failure instanceof NotAppliedException.QueryFailed || (wrongRequest && outcome == Outcome.APPLIED)) {

@@ -75,7 +75,8 @@ public final class Calls {
         if (++root.steps > COMMANDS_MAX) {
             throw refusal(
                     command,
-                    "one command may call at most " + COMMANDS_MAX + " others. Split the work into several steps.");
+                    "one command may call at most " + COMMANDS_MAX + " others",
+                    ". Split the work into several steps.");
         }
         hasCommands = true;
         EntityState<?> state = rows.state();
@@ -148,8 +149,8 @@ public final class Calls {
         if (rule.isDeclared() && !rule.ofKey(rows.entity).equals(rule.ofPage(function, query))) {
             throw refusal(
                     query,
-                    "its range is not within the partition " + rule.ofKey(rows.entity)
-                            + ". Confine it with KeyRange.withPrefix or RowRange.in.");
+                    "its range reaches into another partition",
+                    ". Confine its range with KeyRange.withPrefix or RowRange.in.");
         }
         KeyRange range = function.range().apply(query);
         List<Page.Entry<Object>> entries = new ArrayList<>();
@@ -169,7 +170,9 @@ public final class Calls {
         }
         if (depth > DEPTH_MAX) {
             throw refusal(
-                    request, "calls may be nested at most " + DEPTH_MAX + " deep. Make them from one fold or query.");
+                    request,
+                    "calls may be nested at most " + DEPTH_MAX + " deep",
+                    ". Make the calls from one fold or query.");
         }
     }
 
@@ -177,14 +180,16 @@ public final class Calls {
         if (rows.kinds.partitions().separates(rows.entity, key)) {
             throw refusal(
                     request,
-                    "the entity " + shown(key) + " is in another partition. "
-                            + (root.rows.meta == null ? "Query it separately." : "Send it a request."));
+                    "its entity is in another partition",
+                    " for the entity " + shown(key)
+                            + (root.rows.meta == null ? ". Query that separately." : ". Send a request instead."));
         }
         for (Calls running = this; running != null; running = running.rows.caller) {
             if (running.rows.meta != null && running.rows.kind.equals(kind) && running.rows.entity.equals(key)) {
                 throw refusal(
                         request,
-                        "the fold of " + key + " is still running. Name another entity, or let that fold do the work.");
+                        "the fold of its entity is still running",
+                        " for the entity " + key + ". Name another, or let that fold do the work.");
             }
         }
     }
@@ -194,10 +199,10 @@ public final class Calls {
         return Keys.isValid(key) ? key : "with an invalid key";
     }
 
-    private RuntimeException refusal(Object request, String why) {
+    private RuntimeException refusal(Object request, String cause, String rest) {
+        String type = CallTargets.typeOf(request).getSimpleName();
         return Refusals.ofInput(
-                "The entity " + shown(rows.entity) + " cannot call "
-                        + CallTargets.typeOf(request).getSimpleName() + ", because " + why,
+                Refusals.INVALID_CALL + cause + ". The entity " + shown(rows.entity) + " has called " + type + rest,
                 null);
     }
 }

@@ -2,6 +2,7 @@ package io.murmuration.machine.internal;
 
 import static java.util.regex.Pattern.quote;
 
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ public enum RefusalCause {
                     + quote(Refusals.INDEX_MISMATCH) + ").*"),
             Pattern.DOTALL);
 
+    private static final Pattern INVALID_CALL =
+            Pattern.compile(refused("(?<cause>" + quote(Refusals.INVALID_CALL) + "[^.]*\\.)"));
+
     private final Pattern pattern;
 
     RefusalCause(String... forms) {
@@ -56,6 +60,12 @@ public enum RefusalCause {
     /** Whether a read has met an invalid index or a blocked build, so that waiting alone does not help. */
     public static boolean isOfBrokenIndex(@Nullable String failure) {
         return failure != null && BROKEN_INDEX.matcher(failure).matches();
+    }
+
+    /** Why a call between entities was refused, in a sentence that any caller may see; null for other failures. */
+    public static @Nullable String ofCall(@Nullable String failure) {
+        Matcher refusal = INVALID_CALL.matcher(String.valueOf(failure));
+        return refusal.lookingAt() ? refusal.group("cause") : null;
     }
 
     /** Whether this concerns the limit, a bound or the position of a page, which the caller chooses. */

@@ -27,6 +27,9 @@ public final class Refusals {
     /** Begins the refusal of a bound of entity keys or row keys. */
     public static final String INVALID_KEY_BOUND = "A bound of a key range ";
 
+    /** Begins the refusal of a call between entities. The rest of that sentence is the cause, and names no key. */
+    static final String INVALID_CALL = "A call is refused, because ";
+
     /** Declines to retry all timers. */
     public static final String NONE_SET_ASIDE = "No timer is set aside.";
 
