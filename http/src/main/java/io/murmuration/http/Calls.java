@@ -52,6 +52,8 @@ final class Calls {
             } catch (IllegalArgumentException refused) {
                 throw InvalidInput.refusedBy(refused);
             }
+            // Before the caller joins a queue, where another's wait could wake it.
+            exchange.caller().confine(awaited);
             Supplier<CompletionStage<Answer>> submit = () -> command().run(exchange, command);
             return exchange.waits() ? workers.run(exchange, awaited, condition, submit) : submit.get();
         };

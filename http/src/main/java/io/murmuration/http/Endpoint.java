@@ -65,6 +65,7 @@ final class Endpoint {
     Endpoint(Definition api, boolean asRoute) {
         this.api = api;
         api.catalog().verifySupported(api.client());
+        api.access().verify(api.client(), api.catalog());
         for (Operation operation : api.catalog().operations()) {
             targets.put("/" + operation.name(), new Target(operation, false));
             if (!operation.kind().isCommand()) {
@@ -88,7 +89,7 @@ final class Endpoint {
             if (exposed.withState()) {
                 feed.requireState();
             }
-            List<SharedShard> shards = SharedShard.allOf(api.system(), feed);
+            List<SharedShard> shards = SharedShard.allOf(api, feed);
             feeds.put("/" + exposed.name(), request -> serveFeed(request, exposed, shards));
         }
     }
@@ -204,7 +205,12 @@ final class Endpoint {
             Exchange.Options options = target.events()
                     ? EventStream.options(request, api.settings())
                     : options(request, operation.kind(), caller, parameters);
-            exchange = new Exchange(api.client(), options, api.settings().askTimeout(), observation);
+            exchange = new Exchange(
+                    api.client(),
+                    new Caller(api.access(), request, caller),
+                    options,
+                    api.settings().askTimeout(),
+                    observation);
             admission.admit(exchange);
         } catch (RuntimeException refused) {
             Problem problem = failures.toProblem(refused, operation, Problem.Outcome.NOT_APPLIED);
@@ -299,11 +305,7 @@ final class Endpoint {
                                 + " is applied. Send a new value for each command, and keep it for retries.");
             }
             return new Exchange.Options(
-                    key == null ? null : IdempotencyKeys.scoped(caller, key),
-                    timeout,
-                    false,
-                    KnownVersions.NONE,
-                    caller);
+                    key == null ? null : IdempotencyKeys.scoped(caller, key), timeout, false, KnownVersions.NONE);
         }
         KnownVersions known = kind == Operation.Kind.QUERY ? KnownVersions.ifNoneMatch(request) : KnownVersions.NONE;
         return new Exchange.Options(null, timeout, wait.isPresent() || !known.equals(KnownVersions.NONE), known);

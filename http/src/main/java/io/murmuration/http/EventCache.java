@@ -17,11 +17,18 @@ final class EventCache {
     /** The objects and the offset of one event. */
     private static final int OVERHEAD_BYTES = 224;
 
-    /** @param endsPage whether it is the last of those that were read together */
+    private static final int STRING_BYTES = 48;
+
+    /**
+     * @param partition null unless the API has a scope
+     * @param endsPage whether it is the last of those that were read together
+     */
     @SuppressWarnings("ArrayRecordComponent") // equal only if they share their text
-    record Event(String offset, byte[] text, boolean endsPage) {
+    record Event(String offset, @Nullable String partition, byte[] text, boolean endsPage) {
         long bytes() {
-            return (long) OVERHEAD_BYTES + text.length;
+            return (long) OVERHEAD_BYTES
+                    + text.length
+                    + (partition == null ? 0 : STRING_BYTES + 2L * partition.length());
         }
     }
 

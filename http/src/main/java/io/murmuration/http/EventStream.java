@@ -166,7 +166,7 @@ final class EventStream {
     /** A revoked token must not keep its stream. */
     private Position authorized(Query<?> query, Position reached) {
         try {
-            String caller = api.access().authenticate(request);
+            String caller = exchange.caller().reauthenticate();
             operation.forEachRequest(query, each -> api.access().authorize(caller, each));
             return reached;
         } catch (RuntimeException refused) {
@@ -176,7 +176,8 @@ final class EventStream {
 
     private CompletionStage<Position> afterFailure(@Nullable String version, Throwable cause) {
         if (cause instanceof Refusal) {
-            // There is no room for the event, so the stream asks again for the latest answer.
+            // There is no room for the event, so the stream asks again for the latest answer. If instead the
+            // caller has lost its partition, the check that follows ends the stream.
             return CompletableFuture.supplyAsync(() -> Position.of(version, KEEP_ALIVE), AFTER_A_PAUSE);
         } else if (cause instanceof TimeoutException) {
             return CompletableFuture.completedFuture(Position.of(version, KEEP_ALIVE));

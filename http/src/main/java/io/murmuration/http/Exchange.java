@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.jspecify.annotations.Nullable;
 
-/** One request's calls of the group. It knows how far its command has come, and can end its wait. Thread-safe. */
+/**
+ * One request's calls of the group, each of which it confines to the caller's partitions. It knows how far its command
+ * has come, and can end its wait. Thread-safe.
+ */
 final class Exchange {
     /**
      * What a request asks for besides its command or query.
@@ -25,12 +28,7 @@ final class Exchange {
      * @param key the group's idempotency key
      * @param timeout of each wait; zero for none
      */
-    record Options(@Nullable String key, Duration timeout, boolean wantsVersion, KnownVersions known, String caller) {
-        /** For an anonymous caller, or a request without a command. */
-        Options(@Nullable String key, Duration timeout, boolean wantsVersion, KnownVersions known) {
-            this(key, timeout, wantsVersion, known, "");
-        }
-    }
+    record Options(@Nullable String key, Duration timeout, boolean wantsVersion, KnownVersions known) {}
 
     /** Ends a wait whose caller has closed the connection. If it has closed only its own half, it gets a response. */
     static final class CallerClosed extends CancellationException {
@@ -41,6 +39,7 @@ final class Exchange {
     private final Duration readTimeout;
 
     private final GroupClient client;
+    private final Caller caller;
     private final Options options;
     private final @Nullable Observation observation;
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
@@ -48,15 +47,26 @@ final class Exchange {
     private Problem.Outcome outcome = Problem.Outcome.NOT_APPLIED;
     private @Nullable CompletableFuture<?> wait;
     private boolean interrupted;
+    private volatile boolean waited;
     private volatile boolean callerClosed;
     private boolean aborted;
     private boolean answered;
 
-    Exchange(GroupClient client, Options options, Duration readTimeout, @Nullable Observation observation) {
+    Exchange(
+            GroupClient client,
+            Caller caller,
+            Options options,
+            Duration readTimeout,
+            @Nullable Observation observation) {
         this.observation = observation;
         this.client = client;
+        this.caller = caller;
         this.options = options;
         this.readTimeout = readTimeout;
+    }
+
+    Caller caller() {
+        return caller;
     }
 
     Duration timeout() {
@@ -99,6 +109,10 @@ final class Exchange {
     }
 
     <R> CompletionStage<R> ask(Command<R> command) {
+        return confined(command, () -> submit(command));
+    }
+
+    private <R> CompletionStage<R> submit(Command<R> command) {
         synchronized (this) {
             if (aborted) {
                 return CompletableFuture.failedFuture(new CancellationException());
@@ -106,8 +120,8 @@ final class Exchange {
             outcome = Problem.Outcome.UNKNOWN;
         }
         String key = options.key();
-        Command<R> asked = !options.caller().isEmpty() && client instanceof ClientDetails
-                ? new FromCaller<>(options.caller(), command)
+        Command<R> asked = caller.access().recordsCallers() && client instanceof ClientDetails
+                ? new FromCaller<>(caller.name(), command)
                 : command;
         return call(() -> key == null ? client.ask(asked) : client.ask(key, asked))
                 .thenApply(reply -> {
@@ -119,22 +133,50 @@ final class Exchange {
     }
 
     <A> CompletionStage<A> query(Query<A> query) {
-        return call(() -> client.query(query));
+        return confined(query, () -> call(() -> client.query(query)));
     }
 
     <A> CompletionStage<A> await(Query<A> query, Predicate<? super A> condition) {
-        return interruptible(() -> client.await(query, condition, options.timeout()));
+        return confinedWait(query, () -> client.await(query, condition, options.timeout()));
     }
 
     /** Without a version, this is a read that does not wait. */
     <A> CompletionStage<Versioned<A>> awaitChange(Query<A> query, @Nullable String version) {
         return version == null
-                ? call(() -> client.awaitChange(query, null, readTimeout))
-                : interruptible(() -> client.awaitChange(query, version, options.timeout()));
+                ? confined(query, () -> call(() -> client.awaitChange(query, null, readTimeout)))
+                : confinedWait(query, () -> client.awaitChange(query, version, options.timeout()));
+    }
+
+    private <T> CompletionStage<T> confined(Object request, Supplier<CompletionStage<T>> call) {
+        try {
+            confine(request);
+        } catch (RuntimeException refused) {
+            return CompletableFuture.failedFuture(refused);
+        }
+        return call.get();
+    }
+
+    private <T> CompletionStage<T> confinedWait(Query<?> query, Supplier<CompletableFuture<T>> start) {
+        CompletionStage<T> ended = confined(query, () -> interruptible(start));
+        return caller.isScoped()
+                ? ended.thenApply(answer -> {
+                    confine(query);
+                    return answer;
+                })
+                : ended;
+    }
+
+    private void confine(Object request) {
+        // Credentials can expire during a wait. A stream, which has responded, checks them before each event.
+        if (waited && caller.isScoped() && !response.isDone()) {
+            caller.reauthenticate();
+        }
+        caller.confine(request);
     }
 
     /** Starts a wait that {@link #interrupt} cancels. */
     <T> CompletionStage<T> interruptible(Supplier<CompletableFuture<T>> start) {
+        waited = true;
         return startWait(start)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         callerClosed && Failures.cause(failure) instanceof CancellationException

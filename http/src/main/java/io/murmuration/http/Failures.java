@@ -60,6 +60,10 @@ final class Failures {
         return outcome == Outcome.UNKNOWN ? unknown("") : retry(Code.UNAVAILABLE, outcome, "This node is stopping.");
     }
 
+    static String retrySeconds(NotAppliedException.Overloaded overloaded) {
+        return String.valueOf(Math.max(1, (overloaded.retryAfter().toMillis() + 999) / 1000));
+    }
+
     static Problem replyLost() {
         return Problem.of(
                 Code.REPLY_LOST,
@@ -71,7 +75,7 @@ final class Failures {
     Problem toProblem(Throwable thrown, Source source, Outcome reached) {
         Throwable failure = cause(thrown);
         if (failure instanceof Refusal refusal) {
-            return refusal.problem();
+            return reached == Outcome.APPLIED ? afterCommand(refusal.problem()) : refusal.problem();
         } else if (failure instanceof InvalidInput invalid) {
             return Problem.of(Code.INVALID, String.valueOf(invalid.getMessage()))
                     .withField(invalid.pointer());
@@ -96,6 +100,12 @@ final class Failures {
         }
         warn(source, failure);
         return Problem.of(Code.FAILED, reached, "The request failed." + SEE_LOG);
+    }
+
+    private static Problem afterCommand(Problem refused) {
+        String detail = "The command was applied, but the query that follows it was refused. " + refused.detail()
+                + " Keep the Idempotency-Key for any retry.";
+        return new Problem(refused.code(), Outcome.APPLIED, detail, null, null, refused.headers());
     }
 
     private Problem rejected(NotAppliedException.Rejected rejected, Source source) {
@@ -146,9 +156,8 @@ final class Failures {
         if (failure instanceof NotAppliedException.Overloaded overloaded
                 && cause != RefusalCause.INDEX_NOT_READY
                 && !broken) {
-            long seconds = Math.max(1, (overloaded.retryAfter().toMillis() + 999) / 1000);
             return retry(Code.OVERLOADED, outcome, "The service is overloaded.")
-                    .withHeader(Problem.RETRY_AFTER, String.valueOf(seconds));
+                    .withHeader(Problem.RETRY_AFTER, retrySeconds(overloaded));
         } else if (isIncompatible(failure)) {
             remind(RefusalCause.INCOMPATIBLE_RELEASE, source, failure);
             return needsOperator(outcome, INCOMPATIBLE);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes the next events of one stream from its shards in turn. It keeps offsets instead of events, and works only on
  * demand, so a stream that is not read costs little. It reads a shard itself only for the state, and for events that
- * the {@link EventCache} lacks. Thread-safe.
+ * the {@link EventCache} lacks. It skips the events that its caller may not see. Thread-safe.
  */
 final class FeedMerge {
     private static final int OPENING_READS_MAX = 8;
@@ -28,6 +28,9 @@ final class FeedMerge {
 
     /** A stream makes one read at a time, but a shard without a leader holds up the others only this long. */
     private static final long READ_TURN_MILLIS = 1_000;
+
+    /** A stream sends its id after skipping this much, which also bounds its work without demand. */
+    static final int SKIPPED_BYTES_MAX = 256 << 10;
 
     /** Whole events, of which a large one ends in {@code rest}. */
     record Batch(ByteString text, BodyBudget.@Nullable Outgoing rest) {}
@@ -60,6 +63,7 @@ final class FeedMerge {
 
     private final List<Lane> lanes = new ArrayList<>();
     private final List<String> offsets;
+    private final Caller caller;
     private final BodyBudget budget;
     private final Executor dispatcher;
     private final KillSwitch connection;
@@ -74,9 +78,14 @@ final class FeedMerge {
     private int turn;
     private boolean closed;
 
-    FeedMerge(ActorSystem system, List<SharedShard> shards, List<String> offsets, KillSwitch connection) {
+    /** The size of the events that were skipped after the last id. */
+    private long skippedBytes;
+
+    FeedMerge(
+            ActorSystem system, Caller caller, List<SharedShard> shards, List<String> offsets, KillSwitch connection) {
         shards.forEach(shard -> lanes.add(new Lane(lanes.size(), shard)));
         this.offsets = new ArrayList<>(offsets);
+        this.caller = caller;
         this.budget = BodyBudget.of(system);
         this.dispatcher = system.dispatcher();
         this.connection = connection;
@@ -113,6 +122,14 @@ final class FeedMerge {
         return batch;
     }
 
+    /** Completes the pending batch with the id, if that is past skipped events. */
+    synchronized void reportSkipped() {
+        if (skippedBytes > 0) {
+            skippedBytes = SKIPPED_BYTES_MAX;
+            advance();
+        }
+    }
+
     private void wake() {
         if (wanted != null) {
             dispatcher.execute(this::advance);
@@ -128,7 +145,13 @@ final class FeedMerge {
             return;
         }
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        fill(text);
+        try {
+            fill(text);
+        } catch (RuntimeException thrown) {
+            failure = thrown;
+            batch.completeExceptionally(thrown);
+            return;
+        }
         Lane behind = toRead;
         toRead = null;
         if (text.size() > 0 || sending != null) {
@@ -145,11 +168,19 @@ final class FeedMerge {
     private void fill(ByteArrayOutputStream text) {
         sending = null;
         for (int empty = 0; empty < lanes.size() && sending == null; ) {
+            if (skippedBytes >= SKIPPED_BYTES_MAX) {
+                skippedBytes = 0;
+                text.writeBytes(FeedText.offset(FeedIds.of(offsets)).getBytes(UTF_8));
+                return;
+            }
             Lane lane = lanes.get(turn);
             Object end = lane.shard.end();
             EventCache.Event event = lane.reading ? null : lane.shard.cachedAfter(offsetOf(lane));
             if (event != null) {
-                if (!addEvent(lane, event, text)) {
+                if (!caller.sees(event.partition())) {
+                    moveTo(lane, event.offset());
+                    skippedBytes += event.bytes();
+                } else if (!addEvent(lane, event, text)) {
                     return;
                 }
                 lane.withinPage = !event.endsPage();
@@ -184,6 +215,7 @@ final class FeedMerge {
             moveTo(lane, before);
             return false;
         }
+        skippedBytes = 0;
         return true;
     }
 

@@ -29,7 +29,6 @@ final class FeedStream {
     private final Definition api;
     private final ExposedFeed exposed;
     private final Failures failures;
-    private final HttpRequest request;
     private final List<HttpApi.FeedRequest> asked = new ArrayList<>();
     private final int shards;
     private final FeedMerge merge;
@@ -46,9 +45,8 @@ final class FeedStream {
         this.api = api;
         this.exposed = exposed;
         this.failures = failures;
-        this.request = request;
         this.shards = all.size();
-        String caller = api.access().authenticate(request);
+        Caller caller = Caller.of(api.access(), request);
         QueryParameters parameters =
                 new QueryParameters(request.getUri().rawQueryString().orElse(""));
         OptionalInt shard = parameters.takeNumber(SHARD, shards - 1);
@@ -71,10 +69,11 @@ final class FeedStream {
             asked.add(new HttpApi.FeedRequest(
                     exposed.name(), chosen.get(at).number, offsets.get(at).equals(FeedIds.STATE)));
         }
-        authorize(caller);
-        this.merge = new FeedMerge(api.system(), chosen, offsets, connection);
+        authorize(caller.name());
+        this.merge = new FeedMerge(api.system(), caller, chosen, offsets, connection);
         this.exchange = new Exchange(
                 api.client(),
+                caller,
                 EventStream.options(request, api.settings()),
                 api.settings().askTimeout(),
                 null);
@@ -132,7 +131,10 @@ final class FeedStream {
                 .thenApplyAsync(
                         arrived -> {
                             // A token may have been revoked.
-                            authorize(api.access().authenticate(request));
+                            authorize(exchange.caller().reauthenticate());
+                            if (!arrived) {
+                                merge.reportSkipped();
+                            }
                             return arrived ? firstPieceOf(batch.join()) : EventStream.KEEP_ALIVE;
                         },
                         api.system().dispatcher())

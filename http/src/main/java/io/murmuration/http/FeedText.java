@@ -37,6 +37,11 @@ record FeedText(FeedJson json) {
         return message("state", null, merged ? data.put("shard", state.shard()) : data);
     }
 
+    /** Moves a consumer's id past events that it may not see. */
+    static String offset(String id) {
+        return message("offset", id, object());
+    }
+
     static String stateEnd(int shard, boolean merged, String id) {
         return message("state-end", id, merged ? object().put("shard", shard) : object());
     }

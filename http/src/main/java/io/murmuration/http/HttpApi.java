@@ -151,8 +151,8 @@ public final class HttpApi {
 
     /**
      * Exposes the {@link io.murmuration.Feed} as server-sent events at {@code GET /name}. A stream has one shard, or
-     * all of a service with up to 64. A caller gets the events of all keys, so restrict the {@link FeedRequest} with
-     * {@link #authorizing}.
+     * all of a service with up to 64. A caller gets the events of all keys, unless {@link #scoping} filters them.
+     * {@link #authorizing} can refuse the whole {@link FeedRequest}.
      *
      * @param name the path: lower-case letters and digits, with hyphens between words
      * @param events the type that the machine has declared with {@code publishing}
@@ -229,7 +229,9 @@ public final class HttpApi {
     }
 
     /**
-     * Requires {@code Authorization: Bearer TOKEN}, as an alternative to {@code murmuration.http.tokens-file}.
+     * Requires {@code Authorization: Bearer TOKEN}, as an alternative to {@code murmuration.http.tokens-file}. If the
+     * function cannot verify tokens yet, for example because its keys have not arrived, it throws
+     * {@link io.murmuration.NotAppliedException.Overloaded}. The caller then gets the status 503.
      *
      * @param callerOf returns the name of a token's holder, or nothing to refuse it, as an exception does. Idempotency
      *     keys are scoped by this name, so it must be the same on every node and for every token of one caller
@@ -291,13 +293,13 @@ public final class HttpApi {
      */
     public HttpApi scoping(BiPredicate<String, String> allowed) {
         changing();
-        access = access.withScope(allowed);
+        access = access.withScope(allowed, client);
         return this;
     }
 
     /**
      * Stores the caller's name in the log entry of each command, where a fold reads it with {@code Meta#caller}. This
-     * needs authentication, and feature level 7.
+     * needs authentication, and names of at most 256 characters. A group below feature level 7 refuses such commands.
      *
      * @return this builder
      * @since 0.5.0
@@ -326,7 +328,8 @@ public final class HttpApi {
      *
      * @return the server
      * @throws IllegalArgumentException if a setting or one of its files is invalid, an exposed type contains a command
-     *     or query that is not exposed, or the group has no function for an exposed type
+     *     or query that is not exposed, the group has no function for an exposed type, or callers cannot be confined or
+     *     recorded
      * @throws IllegalStateException if the port cannot be opened
      */
     public HttpServer bind() {

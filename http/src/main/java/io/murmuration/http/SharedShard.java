@@ -7,6 +7,7 @@ import io.murmuration.actor.feed.ClientFeed;
 import io.murmuration.actor.feed.FeedCursor;
 import io.murmuration.codec.ValueJson;
 import io.murmuration.http.json.FeedJson;
+import io.murmuration.machine.internal.Partitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +15,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
-import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,24 +27,27 @@ final class SharedShard {
     final int number;
     final FeedText text;
     private final ClientFeed<?> feed;
+    private final @Nullable Partitions partitions;
     private final EventCache cache;
     private final Executor dispatcher;
     private final Set<Runnable> streams = ConcurrentHashMap.newKeySet();
     private @Nullable FeedCursor<?> following;
     private volatile Object end = new Object();
 
-    private SharedShard(ActorSystem system, ClientFeed<?> feed, int number, FeedText text) {
+    private SharedShard(Definition api, ClientFeed<?> feed, int number, FeedText text) {
+        Scope scope = api.access().scope();
+        this.partitions = scope == null ? null : scope.partitions();
         this.feed = feed;
         this.number = number;
         this.text = text;
-        this.cache = BodyBudget.of(system).events();
-        this.dispatcher = system.dispatcher();
+        this.cache = BodyBudget.of(api.system()).events();
+        this.dispatcher = api.system().dispatcher();
     }
 
-    static List<SharedShard> allOf(ActorSystem system, ClientFeed<?> feed) {
+    static List<SharedShard> allOf(Definition api, ClientFeed<?> feed) {
         FeedText text = new FeedText(new FeedJson(feed.type(), ValueJson.of(feed.codec())::writeByClass));
         return IntStream.range(0, feed.shards())
-                .mapToObj(number -> new SharedShard(system, feed, number, text))
+                .mapToObj(number -> new SharedShard(api, feed, number, text))
                 .toList();
     }
 
@@ -71,7 +74,10 @@ final class SharedShard {
         for (Feed.Item<?> item : items) {
             Feed.Event<?> event = (Feed.Event<?>) item;
             page.add(new EventCache.Event(
-                    event.offset(), text.event(event).getBytes(UTF_8), page.size() == items.size() - 1));
+                    event.offset(),
+                    partitions == null ? null : partitions.ofKey(event.key()),
+                    text.event(event).getBytes(UTF_8),
+                    page.size() == items.size() - 1));
         }
         synchronized (this) {
             if (!streams.isEmpty() && !page.isEmpty()) {

@@ -20,7 +20,7 @@ final class EventReader implements AutoCloseable {
         assertThat(wire.send("GET", path, "", headers).receive().summary()).isEqualTo("200");
     }
 
-    /** The data of the next event with this name. It skips only comments and events named start. */
+    /** The data of the next event with this name. It skips only comments and events named start or offset. */
     JsonNode next(String name) throws IOException {
         while (received.indexOf("\n\n") < 0) {
             String chunk = wire.event();
@@ -35,11 +35,20 @@ final class EventReader implements AutoCloseable {
                 .forEach(field -> fields.put(field[0], field[1]));
         received.delete(0, end + 2);
         lastId = fields.getOrDefault("id", lastId);
-        if (!fields.containsKey("data") || (fields.get("event").equals("start") && !name.equals("start"))) {
+        String event = fields.get("event");
+        if (!fields.containsKey("data") || (event.matches("start|offset") && !event.equals(name))) {
             return next(name);
         }
         assertThat(fields).containsEntry("event", name);
         return Wire.JSON.readTree(fields.get("data"));
+    }
+
+    List<String> keys(int count) throws IOException {
+        List<String> keys = new ArrayList<>();
+        while (keys.size() < count) {
+            keys.add(next("message").get("key").asText());
+        }
+        return keys;
     }
 
     /** The next events of {@link Diaries}. */

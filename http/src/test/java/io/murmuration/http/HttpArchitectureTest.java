@@ -18,6 +18,7 @@ import io.murmuration.codec.json.TimeInput;
 import io.murmuration.core.apply.feed.FeedOffset;
 import io.murmuration.machine.internal.ClientDetails;
 import io.murmuration.machine.internal.FromCaller;
+import io.murmuration.machine.internal.Partitions;
 import io.murmuration.machine.internal.RefusalCause;
 import io.murmuration.spi.GroupHost;
 import io.murmuration.spi.HttpMemory;
@@ -49,6 +50,7 @@ final class HttpArchitectureTest {
                                 ValueJson.class,
                                 ClientDetails.class,
                                 FromCaller.class,
+                                Partitions.class,
                                 RefusalCause.class,
                                 ClientFeed.class,
                                 FeedCursor.class,

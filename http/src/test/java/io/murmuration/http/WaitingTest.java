@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.junit.jupiter.api.RepeatedTest;
@@ -197,6 +198,7 @@ final class WaitingTest {
     void anAbortInvitesNoRetryOfACommandThatWasAppliedWithoutAKey() {
         Exchange exchange = new Exchange(
                 TestNode.COUNTERS,
+                Caller.of(Access.OPEN, HttpRequest.create()),
                 new Exchange.Options(null, Duration.ZERO, false, KnownVersions.NONE),
                 Duration.ofSeconds(5),
                 null);

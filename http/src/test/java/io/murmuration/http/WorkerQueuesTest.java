@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,8 +53,12 @@ final class WorkerQueuesTest {
     }
 
     private CompletionStage<Optional<?>> take(Duration wait) {
-        Exchange exchange =
-                new Exchange(spy.client(), new Exchange.Options(null, wait, false, KnownVersions.NONE), LONG, null);
+        Exchange exchange = new Exchange(
+                spy.client(),
+                Caller.of(Access.OPEN, HttpRequest.create()),
+                new Exchange.Options(null, wait, false, KnownVersions.NONE),
+                LONG,
+                null);
         exchanges.add(exchange);
         return take.run(exchange, new JobQueue.Take()).thenApply(answer -> (Optional<?>) answer.value());
     }

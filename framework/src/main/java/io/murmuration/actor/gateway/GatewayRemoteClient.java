@@ -8,6 +8,7 @@ import io.murmuration.PurgeResult;
 import io.murmuration.RemoteClient;
 import io.murmuration.data.Purge;
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.StateMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -17,22 +18,27 @@ import java.util.function.Supplier;
 @SuppressWarnings("deprecation") // RemoteClient still declares the methods of GroupAdmin
 public final class GatewayRemoteClient extends GatewayClient implements RemoteClient, GroupAdmin {
     private final Supplier<List<String>> members;
-    private final MachineOptions options;
+    private final StateMachine<?> machine;
 
     public GatewayRemoteClient(
             String group,
             RequestSubmitter submitter,
             GroupSettings settings,
             Supplier<List<String>> members,
-            MachineOptions options) {
+            StateMachine<?> machine) {
         super(group, submitter, settings);
         this.members = members;
-        this.options = options;
+        this.machine = machine;
     }
 
     @Override
     public MachineOptions options() {
-        return options;
+        return machine.options();
+    }
+
+    @Override
+    public StateMachine<?> machine() {
+        return machine;
     }
 
     @Override

@@ -105,6 +105,11 @@ public final class GatewayReplica<S> extends GatewayClient implements Replica<S>
     }
 
     @Override
+    public StateMachine<?> machine() {
+        return machine;
+    }
+
+    @Override
     public boolean supports(Class<?> type) {
         return machine.commands().contains(type) || machine.queries().contains(type);
     }

@@ -345,11 +345,7 @@ public final class NodeRuntime {
                 group.machine().commands(),
                 routes -> new ClientActor.Search(routes::nodes, first, members::set));
         return observed(new GatewayRemoteClient(
-                group.name(),
-                submitter,
-                settings,
-                () -> Objects.requireNonNull(members.get()),
-                group.machine().options()));
+                group.name(), submitter, settings, () -> Objects.requireNonNull(members.get()), group.machine()));
     }
 
     private <C extends GatewayClient> C observed(C client) {

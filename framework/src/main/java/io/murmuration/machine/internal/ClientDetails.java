@@ -1,6 +1,7 @@
 package io.murmuration.machine.internal;
 
 import io.murmuration.machine.MachineOptions;
+import io.murmuration.machine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /** What the framework's own clients know about their group without a request. */
@@ -12,6 +13,11 @@ public interface ClientDetails {
 
     /** The group's options, if this client has its state machine. */
     default @Nullable MachineOptions options() {
+        return null;
+    }
+
+    /** The application's state machine, if this client has it. */
+    default @Nullable StateMachine<?> machine() {
         return null;
     }
 }

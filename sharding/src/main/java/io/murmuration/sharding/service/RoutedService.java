@@ -12,6 +12,7 @@ import io.murmuration.data.Purge;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.MachineOptions;
 import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.internal.CombinedKeys;
 import io.murmuration.machine.internal.FeedAccess;
 import io.murmuration.machine.internal.FromCaller;
@@ -133,6 +134,11 @@ public final class RoutedService implements ShardedService, FeedAccess, DataAcce
     @Override
     public MachineOptions options() {
         return definition.machine().options();
+    }
+
+    @Override
+    public StateMachine<?> machine() {
+        return definition.machine();
     }
 
     @Override

@@ -125,7 +125,7 @@ final class SimGateway extends SimActor implements GatewayDriver.Host, GatewayPo
         SimGroup group = node.group();
         RequestSubmitter submitter =
                 new RequestSubmitter(group.name(), handle, machine.commands(), group.codec(), settings, node::complete);
-        return new GatewayRemoteClient(group.name(), submitter, settings, node.lookup()::members, machine.options());
+        return new GatewayRemoteClient(group.name(), submitter, settings, node.lookup()::members, machine);
     }
 
     void receive(Object message) {
