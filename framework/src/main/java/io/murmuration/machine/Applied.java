@@ -92,7 +92,7 @@ public record Applied<S, R>(
     /**
      * Creates the result of a command that your business rules reject. The caller gets
      * {@link io.murmuration.NotAppliedException.Rejected} with the reason. The given state is kept, so a fold can
-     * record its rejections.
+     * record its rejections, unless it is part of an {@linkplain Rows#call atomic command}.
      *
      * @param state the next state, usually the one that the fold received
      * @param reason the reason to report to the caller

@@ -189,8 +189,9 @@ record EntityFold<E, C, R>(Rows.Fold<E, C, R> fold) implements Fold<Entities<E>,
         boolean leavesData = leavesData(kind, rows, result);
         if (rows.calledCommands() != null && (leavesData || rows.hasPut())) {
             throw Refusals.of(
-                    "The sender " + key
-                            + " was deleted, and another entity has its key, so the fold of this answer cannot both call commands and store data. Let it return the initial entity when it receives that.");
+                    "The sender " + key + " was deleted, and another entity has its key, so the fold of this answer"
+                            + " cannot both call commands and store data."
+                            + " Let it return the initial entity when it receives that.");
         }
         if (leavesData) {
             FoldWarnings.successorProtected(rows.table(), command, key);

@@ -22,7 +22,8 @@ final class FoldWarnings {
         warn(
                 table,
                 "a rejection discards all that the fold of " + nameOf(command) + " has done"
-                        + " (a fold that calls or is called is all or nothing; to keep something, check with Rows.query before the first call) entity="
+                        + " (a fold that calls or is called is all or nothing; to keep something,"
+                        + " check with Rows.query before the first call) entity="
                         + key);
     }
 

@@ -7,7 +7,9 @@ import java.util.Optional;
  * result, unless it throws, or rejects its command without {@link #keepOnRejection}. Not thread-safe.
  *
  * <p>A fold may read 10,000 rows and write 1,000, with 4 MiB each way and 128 KiB in one row. A query may read as much.
- * Beyond that, or if any other call here fails, the command or query is refused, even if it catches the exception.
+ * The folds and queries that it calls share these limits, and their entities count too. It may call 100 commands in
+ * all, nested 8 deep. Beyond that, or if any other call here fails, the command or query is refused, even if it catches
+ * the exception.
  *
  * @since 0.4.0
  */
@@ -76,7 +78,7 @@ public interface Rows {
     /**
      * Answers a query of the same partition from the state that this fold or query sees.
      *
-     * @param query a query that was declared with {@link EntityBuilder#calling}. In a fold, it must not read an entity
+     * @param query a query that was declared with {@link EntityBuilder#calling}. In a fold, it must not name an entity
      *     whose fold is running
      * @param <R> the type of the reply
      * @return the reply
@@ -88,7 +90,8 @@ public interface Rows {
 
     /**
      * Keeps all of this fold's changes to rows even if it rejects its command, like its entity and its actions. Below
-     * feature level 7, a command that depends on this is refused.
+     * feature level 7, a command that depends on this is refused. It has no effect in a fold that is called, or has
+     * {@linkplain #call called} a command.
      *
      * @since 0.5.0
      */

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /** A machine of two kinds as plain Java, whose commands carry their folds. Its table acts like that of a dry run. */
 @SuppressWarnings("deprecation") // the entity types of machine.spi
@@ -26,6 +27,11 @@ final class ScriptedEntities {
 
     record Other(String key, Body body) implements Command<Void> {}
 
+    record Read(String key, BiFunction<Long, Rows, Object> body) implements Query<Object> {}
+
+    record Listed(KeyRange range) implements Query<Page<Long>> {}
+
+    final List<Meta> metas = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
     int level = FeatureLevel.KEPT_WORK;
     boolean dryRun = true;
@@ -42,7 +48,16 @@ final class ScriptedEntities {
                 .table(NUMBERS)
                 .index(VALUE)
                 .index(Index.of("balance", Long.class, balance -> balance))
-                .onRows(Run.class, (entity, rows, run, meta) -> run.body().apply(entity, rows))
+                .onRows(Run.class, (entity, rows, run, meta) -> {
+                    metas.add(meta);
+                    return run.body().apply(entity, rows);
+                })
+                .answeringRows(
+                        Read.class,
+                        Read::key,
+                        (entity, rows, read) -> read.body().apply(entity, rows))
+                .paging(Listed.class, Listed::range, (page, listed) -> page)
+                .calling(Run.class, Other.class, Read.class, Listed.class)
                 .onAnswer(Run.class, (entity, rows, run, result, meta) -> answered(entity, rows, result))
                 .kind(
                         "others",
@@ -72,7 +87,7 @@ final class ScriptedEntities {
                 case "isDryRun" -> dryRun;
                 case "rules" -> new FoldRules(true, true, level >= FeatureLevel.KEPT_WORK);
                 case "warn" -> warnings.add((String) args[0]);
-                case "with" -> observed(Cells.class, method.invoke(target, args));
+                case "with", "endingCall" -> observed(Cells.class, method.invoke(target, args));
                 case "slot" -> observed(EntityTable.Slot.class, method.invoke(target, args));
                 default -> method.invoke(target, args);
             };
@@ -87,6 +102,10 @@ final class ScriptedEntities {
         var result = machine.apply(state, command, new Meta(++index, 1, Instant.EPOCH, Duration.ZERO));
         state = result.state();
         return result;
+    }
+
+    Object read(Query<?> query) {
+        return machine.answer(state, query);
     }
 
     /** Folds the entity {@code a}. */

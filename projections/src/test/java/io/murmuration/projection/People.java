@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.murmuration.machine.Applied;
 import io.murmuration.machine.Command;
 import io.murmuration.machine.Entities;
+import io.murmuration.machine.EntityBuilder;
 import io.murmuration.machine.Query;
 import io.murmuration.machine.StateMachine;
 import io.murmuration.machine.Table;
@@ -49,6 +50,10 @@ final class People {
     private People() {}
 
     static StateMachine<Entities<Person>> machine() {
+        return builder().build();
+    }
+
+    static EntityBuilder<Person> builder() {
         return Entities.startingFrom(new Person("", 0), Change.class, Change::person)
                 .table(NAMES)
                 .index(NAMES.index("name", name -> name))
@@ -71,8 +76,7 @@ final class People {
                                 .schedule("remind", remind.after(), new Rename(remind.person(), "reminded")))
                 .on(Forget.class, (person, forget, meta) -> Applied.of(person).delete())
                 .emitting(Credit.class)
-                .answering(Show.class, Show::person, (person, show) -> person)
-                .build();
+                .answering(Show.class, Show::person, (person, show) -> person);
     }
 
     /** The files that have a text. Compression leaves one without repetitions as it is. */

@@ -10,6 +10,8 @@ import io.murmuration.DeclinedException;
 import io.murmuration.Group;
 import io.murmuration.PurgeResult;
 import io.murmuration.machine.Applied;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
 import io.murmuration.machine.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,21 +31,34 @@ final class PurgeIT {
     private static final String DELETED = "Vb9HgTy4Lm";
     private static final String OVERWRITTEN = "Rp2NcUe8Ws";
 
+    /** Stores or deletes a second person with the same data. Only its results hold that data. */
+    record Twin(boolean exists) implements Command<Void> {}
+
     @TempDir
     Path folder;
 
     @Test
     void removesDeletedDataFromEveryMemberOnlyOnceAllAreThere() throws IOException {
-        var group = Group.of("people", People.machine());
+        var twins = Entities.startingFrom(0, Twin.class, twin -> "twin")
+                .calling(People.Change.class)
+                .onRows(Twin.class, (none, rows, twin, meta) -> {
+                    Command<?> change =
+                            twin.exists() ? new People.Rename(KEY + 2, DELETED) : new People.Forget(KEY + 2);
+                    rows.call(change);
+                    return Applied.of(none);
+                });
+        var group = Group.of("people", People.builder().kind("twins", twins).build());
         try (Nodes nodes = new Nodes(folder, 3)) {
             var replicas = IntStream.rangeClosed(1, 3)
                     .mapToObj(n -> nodes.start(n, n == 2 ? "heap" : "disk").start(group))
                     .toList();
             var first = replicas.get(0);
-            await().atMost(LONG).until(() -> join(first.status()).featureLevel() >= 6);
+            await().atMost(LONG).until(() -> join(first.status()).featureLevel() >= 7);
+            join(first.ask(new Twin(true), LONG));
             join(first.ask(new People.Rename(KEY, DELETED), LONG));
             join(first.ask(new People.Rename("stays", OVERWRITTEN), LONG));
             replicas.forEach(replica -> join(replica.admin().backup(LONG)));
+            join(first.ask(new Twin(false), LONG));
             join(first.ask(new People.Forget(KEY), LONG));
             join(first.ask("key", new People.Rename("stays", "kept"), LONG));
             replicas.forEach(replica -> join(replica.admin().snapshot(LONG)));

@@ -61,9 +61,11 @@ final class ResultComparisonTest {
 
     private final StateMachine<Entities<Guest>> machine = Entities.startingFrom(new Guest(0), Visit.class, Visit::guest)
             .table(NOTES)
+            .calling(Visit.class)
             .onRows(
                     Visit.class,
-                    (guest, rows, visit, meta) -> edit.of(Applied.of(new Guest(guest.visits + 1), guest.visits), rows))
+                    (guest, rows, visit, meta) -> (meta.step() == 0 ? edit : NONE)
+                            .of(Applied.of(new Guest(guest.visits + 1), guest.visits), rows))
             .onAnswer(Visit.class, (guest, rows, visit, answer, meta) -> Applied.of(guest))
             .emitting(Note.class)
             .publishing(Note.class, DAY, 1 << 20)
@@ -95,6 +97,13 @@ final class ResultComparisonTest {
         assertDiffer(putting(ONE), NONE, "row n of notes");
         assertDiffer(NONE, (it, rows) -> Applied.of(it.state(), 7), "is in the replies to Visit");
         assertDiffer(NONE, (it, rows) -> Applied.rejected(new Guest(it.reply()), "no"), "the replies to Visit");
+    }
+
+    @Test
+    void aChangeOfACalledEntityIsNamed() {
+        Edit calling = (it, rows) -> rows.call(BOB).accepted() ? it : it.delete();
+        assertSame(calling, calling);
+        assertDiffer(NONE, calling, "the entities, at bob.");
     }
 
     @Test

@@ -327,6 +327,40 @@ final class RollingDeploymentTest {
         assertThat(countOn(third)).isEqualTo(new Count(1, ofThird));
     }
 
+    record Relay() implements Command<Void> {}
+
+    private static Release calling(String type, String... fields) {
+        StateMachine<?> machine = counting(BASE, type)
+                .calling(Add.class)
+                .kind(
+                        "relays",
+                        Entities.startingFrom(0, Relay.class, relay -> "relay")
+                                .onRows(Relay.class, (none, rows, relay, meta) -> {
+                                    rows.call(new Add());
+                                    return Applied.of(none);
+                                }))
+                .build();
+        return new Release(
+                machine,
+                Set.copyOf(List.of(BASE, type)),
+                withFields("Count", fields).fingerprint(),
+                "");
+    }
+
+    @Test
+    void aCalledEntityStaysReadableForOldVotersAndKeepsItsFieldsAfterARollback() {
+        Release next = calling("New", "a", "b");
+        begin(calling(BASE, "a"), next);
+        assertThat(group.ask(first, new Relay()).failure).isNull();
+        assertThat(countOn(third)).isEqualTo(new Count(1, BASE));
+
+        deploy(next, second, third);
+        assertThat(group.ask(first, new Relay()).failure).isNull();
+        deploy(calling("New", "a"), first, second, third);
+        assertThat(group.ask(first, new Relay()).failure).hasMessageContaining("accept-dropped-fields");
+        assertThat(countOn(third)).isEqualTo(new Count(2, "New"));
+    }
+
     record Counted<S>(int commands, S content) implements StateWrapper<S> {
         @Override
         public Counted<S> withContent(S next) {

@@ -1,0 +1,271 @@
+package io.murmuration.machine;
+
+import static io.murmuration.machine.ScriptedEntities.NUMBERS;
+import static io.murmuration.machine.ScriptedEntities.VALUE;
+import static io.murmuration.machine.ScriptedEntities.idle;
+import static io.murmuration.machine.ScriptedEntities.sentBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.core.model.FeatureLevel;
+import io.murmuration.machine.ScriptedEntities.Body;
+import io.murmuration.machine.ScriptedEntities.Listed;
+import io.murmuration.machine.ScriptedEntities.Other;
+import io.murmuration.machine.ScriptedEntities.Read;
+import io.murmuration.machine.ScriptedEntities.Run;
+import io.murmuration.machine.internal.Carrier;
+import io.murmuration.machine.internal.InvalidKeys;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The rules of calls between entities, in a machine without partitions. */
+final class CallsTest {
+    private static final Body NOTHING = (entity, rows) -> Applied.of(entity);
+    private static final Body ADD = (entity, rows) -> Applied.of(entity + 1);
+    private static final Body DELETE = (entity, rows) -> Applied.of(entity).delete();
+    private static final Body ASK = (entity, rows) -> Applied.of(entity + 1).request("q", idle("z"));
+    private static final Body BUSY = (entity, rows) -> {
+        rows.put(NUMBERS, "n", (int) entity + 1);
+        return Applied.of(entity + 1).publish("event");
+    };
+
+    private final ScriptedEntities script = new ScriptedEntities();
+
+    private static Body rejecting(String reason) {
+        return (entity, rows) -> {
+            rows.put(NUMBERS, "rejected", 9);
+            return Applied.<Long, Void>rejected(9L, reason).publish("rejected");
+        };
+    }
+
+    /** Makes the calls, ignores their answers, and then runs a fold. */
+    private static Body calling(Body then, Command<?>... commands) {
+        return (entity, rows) -> {
+            List.of(commands).forEach(rows::call);
+            return then.apply(entity, rows);
+        };
+    }
+
+    private static Body querying(Query<?> query) {
+        return (entity, rows) -> Applied.of((Long) rows.query(query));
+    }
+
+    private static Read valueOf(String key) {
+        return new Read(key, (entity, rows) -> entity);
+    }
+
+    private void assertRejected(String reason, Body body) {
+        Entities<Long> before = script.state;
+        Applied<?, ?> result = script.run(body);
+        assertThat(result.reason()).isEqualTo(reason);
+        assertThat(result.actions()).isEmpty();
+        assertThat(script.state).isEqualTo(before);
+    }
+
+    private void assertRefused(String cause, Body body) {
+        assertThatThrownBy(() -> script.run(body)).hasMessageContaining(cause);
+    }
+
+    @Test
+    void eachCallSeesTheChangesBeforeItAndKeepsItsOwnActions() {
+        Applied<?, ?> result = script.run((entity, rows) -> {
+            rows.put(NUMBERS, "early", 7);
+            rows.call(new Run("b", BUSY));
+            rows.call(new Run(
+                    "b",
+                    calling(
+                            BUSY,
+                            new Other("a", (other, theirs) -> Applied.of(5L).cancel("t")))));
+            assertThat(rows.query(valueOf("b"))).isEqualTo(2L);
+            assertThat(rows.find(NUMBERS, "early")).contains(7);
+            return BUSY.apply(entity, rows);
+        });
+
+        assertThat(result.actions()).map(Action::key).containsExactly("b", "/others/a/t", "b", "a");
+        assertThat(script.state.find("b")).contains(2L);
+        assertThat(script.state.kind("others", Long.class).find("a")).contains(5L);
+        assertThat(script.state.rows(VALUE.all()).values()).containsExactly(1, 2, 7);
+    }
+
+    @Test
+    void aRejectionAnywhereDiscardsEverything() {
+        script.run(calling(BUSY, new Run("b", BUSY), new Run("gone", BUSY)));
+        Run work = new Run("b", calling(BUSY, new Run("gone", DELETE), new Other("new", ASK)));
+        Run first = new Run("c", rejecting("first"));
+
+        assertRejected("own", calling(rejecting("own"), work));
+        assertRejected("own", calling(rejecting("own"), work, first));
+        assertRejected("first", calling(DELETE, work, first, work, new Run("d", rejecting("second"))));
+        assertRejected("first", calling(BUSY, new Run("d", calling(BUSY, work, first))));
+        assertRejected(InvalidKeys.OF_RECEIVER, calling(BUSY, work, idle("")));
+        assertRejected(
+                InvalidKeys.OF_RECEIVER,
+                calling((entity, rows) -> Applied.of(entity).emit("k", idle("")), work));
+        assertThat(script.warnings).allMatch(warning -> warning.startsWith("refuses"));
+    }
+
+    @Test
+    void keepOnRejectionHoldsAfterAQueryButNotAfterACall() {
+        Body keeping = (entity, rows) -> {
+            rows.keepOnRejection();
+            rows.query(valueOf("c"));
+            return rejecting("no").apply(entity, rows);
+        };
+        assertRejected("no", calling(keeping, new Run("b", BUSY)));
+        assertRejected("no", calling(BUSY, new Run("b", keeping)));
+        assertThat(script.warnings).hasSize(2).allMatch(warning -> warning.contains("all or nothing"));
+
+        script.run(keeping);
+        assertThat(script.state.rowsOf("a").find(NUMBERS, "rejected")).contains(9);
+    }
+
+    @Test
+    void aFoldCannotCatchTheFailureOfACall() {
+        Body error = (entity, rows) -> {
+            throw new StackOverflowError("by zero");
+        };
+        for (Body failing : List.<Body>of(error, (entity, rows) -> Applied.of(1 / entity))) {
+            assertRefused("by zero", (entity, rows) -> {
+                assertThatThrownBy(() -> rows.call(new Run("b", failing)));
+                return Applied.of(1L);
+            });
+        }
+    }
+
+    @Test
+    void noCallReachesARunningFold() {
+        assertRefused("still running", calling(ADD, idle("a")));
+        assertRefused("still running", calling(ADD, new Other("b", calling(ADD, idle("a")))));
+        assertRefused("still running", querying(new Read("b", (entity, rows) -> rows.query(valueOf("a")))));
+        assertThat(script.read(new Read("a", (entity, rows) -> rows.query(valueOf("a")))))
+                .isEqualTo(0L);
+    }
+
+    @Test
+    void aQueryChangesNothingAndACallMustBeDeclared() {
+        record Unknown() implements Command<Void> {}
+        assertRefused("A query cannot call", querying(new Read("b", (entity, rows) -> rows.call(idle("c")))));
+        assertRefused("A query cannot change", querying(new Read("b", BUSY::apply)));
+        assertRefused("add .calling(Unknown.class)", calling(ADD, new Unknown()));
+        assertThatThrownBy(Entities.startingFrom(0L, Run.class, Run::key).calling(Unknown.class)::build)
+                .hasMessageContaining("Unknown, so it cannot be called");
+    }
+
+    private static Body nested(int depth) {
+        return depth == 0 ? ADD : calling(ADD, new Run("d" + depth, nested(depth - 1)));
+    }
+
+    private static Body wide(int calls, Body each) {
+        return calling(
+                ADD,
+                IntStream.range(0, calls)
+                        .mapToObj(at -> new Run("w" + at, each))
+                        .toArray(Run[]::new));
+    }
+
+    @Test
+    void allFoldsShareTheLimits() {
+        script.run(nested(8));
+        assertRefused("at most 8 deep", nested(9));
+        script.run(wide(100, ADD));
+        assertRefused("at most 100 others", calling(ADD, new Run("b", wide(100, ADD))));
+
+        Body writing = (entity, rows) -> {
+            IntStream.range(0, 500).forEach(at -> rows.delete(NUMBERS, "n"));
+            return Applied.of(entity);
+        };
+        script.run(wide(2, writing));
+        assertRefused("writes more than 1,000 rows", calling(BUSY, new Run("b", wide(2, writing))));
+
+        // With the called entity, that is 1,000 reads.
+        Body reading = (entity, rows) -> {
+            IntStream.range(0, 333)
+                    .forEach(at -> rows.query(new Listed(KeyRange.all().limitedTo(3))));
+            return Applied.of(entity);
+        };
+        script.run(wide(10, reading));
+        assertRefused("reads more than 10,000 rows", (entity, rows) -> {
+            wide(10, reading).apply(entity, rows);
+            return querying(valueOf("b")).apply(entity, rows);
+        });
+    }
+
+    @Test
+    @SuppressWarnings("deprecation") // Meta.random
+    void eachStepHasItsOwnIdsAndRandomNumbers() {
+        script.run(calling(ADD, new Run("b", calling(ADD, idle("c"))), idle("b")));
+        assertThat(script.metas).map(Meta::step).containsExactly(0, 1, 2, 3);
+        assertThat(script.metas.stream()
+                        .<Object>flatMap(meta -> Stream.of(
+                                meta.id(),
+                                meta.id(1),
+                                meta.newRandom().nextLong(),
+                                meta.random().nextInt())))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void onlyQueriesMakeCallsBelowLevelSeven() {
+        script.level = FeatureLevel.CHECKED_REPLAY;
+        assertRefused("feature level 7", calling(ADD, idle("b")));
+        assertRefused("feature level 7", querying(valueOf("b")));
+        assertThat(script.read(new Read("a", (entity, rows) -> rows.query(valueOf("b")))))
+                .isEqualTo(0L);
+    }
+
+    @Test
+    void theAnswerToACalledFoldsRequestReachesItsEntityAndMayCall() {
+        script.settle(sentBy(script.run(calling(NOTHING, new Other("b", ASK)))), calling(ADD, new Run("c", ADD)));
+        assertThat(script.state.kind("others", Long.class).find("b")).contains(2L);
+        assertThat(script.state.find("c")).contains(1L);
+    }
+
+    @Test
+    void aRequestWhoseCallFailsIsAnswered() {
+        for (String last : List.of("d", "b")) {
+            Run requested = new Run("b", calling(BUSY, new Run("c", BUSY), new Run(last, rejecting("no"))));
+            script.settle(sentBy(script.run((entity, rows) -> Applied.of(entity).request("q", requested))), NOTHING);
+            assertThat(script.answer.outcome()).isEqualTo(Answer.Outcome.REJECTED);
+            assertThat(script.answer.refused()).isEqualTo(last.equals("b"));
+            assertThat(script.state.size()).isZero();
+        }
+    }
+
+    @Test
+    void anAnswerWhoseCallIsRejectedIsConsumedWithAWarning() {
+        Carrier<?> response = sentBy(script.apply(sentBy(script.run(ASK))));
+        assertThatThrownBy(() -> script.deliver(response, calling(ADD, idle(""))))
+                .hasMessage(InvalidKeys.OF_RECEIVER);
+        script.warnings.clear();
+        script.deliver(response, calling(ADD, new Run("b", ADD), new Run("c", rejecting("no"))));
+        script.deliver(response, ADD);
+        assertThat(script.state)
+                .extracting(Entities::size, state -> state.find("a"))
+                .containsExactly(1L, Optional.of(1L));
+        assertThat(script.warnings).singleElement().asString().contains("the answer to Run");
+    }
+
+    @Test
+    void theAnswerOfAReplacedSenderKeepsItsCallsOnlyIfNothingIsDiscarded() {
+        Carrier<?> response = sentBy(script.apply(sentBy(script.run(ASK))));
+        script.run(DELETE);
+        script.run(BUSY);
+
+        assertThatThrownBy(() -> script.deliver(response, calling(ADD, new Run("b", ADD))))
+                .hasMessageContaining("cannot both call commands and store data");
+        script.deliver(response, calling(NOTHING, new Run("b", ADD)));
+        assertThat(script.state.find("a")).contains(1L);
+        assertThat(script.state.find("b")).contains(1L);
+    }
+
+    @Test
+    void aKeyThatIsDeletedTwiceInOneEntryTellsItsSendersApart() {
+        script.apply(new Run("b", ASK));
+        Run delete = new Run("b", DELETE);
+        script.settle(sentBy(script.run(calling(NOTHING, delete, new Run("b", ASK), delete, new Run("b", ADD)))), ADD);
+        assertThat(script.state.find("b")).contains(1L);
+    }
+}

@@ -1,0 +1,123 @@
+package io.murmuration.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.Group;
+import io.murmuration.GroupClient;
+import io.murmuration.Replica;
+import io.murmuration.machine.Applied;
+import io.murmuration.machine.Changed;
+import io.murmuration.machine.Command;
+import io.murmuration.machine.Entities;
+import io.murmuration.machine.Query;
+import io.murmuration.machine.StateMachine;
+import io.murmuration.machine.internal.FromCaller;
+import io.murmuration.sharding.ShardSettings;
+import io.murmuration.sharding.ShardedGroup;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Test;
+
+/** Commands with calls on a running node. Each test has its own partitions. */
+final class AtomicCommandsTest {
+    private static final Duration LONG = Duration.ofSeconds(45);
+
+    record Book(String booking, List<String> seats) implements Command<Void> {}
+
+    record Take(String seat, String booking) implements Command<Void> {}
+
+    record Holder(String seat) implements Query<String> {}
+
+    record Holders(String one, String other) implements Query<String> {}
+
+    private static final StateMachine<Entities<String>> MACHINE = Entities.startingFrom("", Take.class, Take::seat)
+            .partitionedAt('/')
+            .calling(Take.class, Holder.class)
+            .on(
+                    Take.class,
+                    (holder, take, meta) -> holder.isEmpty()
+                            ? Applied.of(meta.caller().orElse(take.booking()))
+                            : Applied.rejected(holder, "It is taken."))
+            .answering(Holder.class, Holder::seat, (holder, query) -> holder)
+            .answeringRows(
+                    Holders.class,
+                    Holders::one,
+                    (holder, rows, query) -> holder + rows.query(new Holder(query.other())))
+            .kind(
+                    "bookings",
+                    Entities.startingFrom(0, Book.class, Book::booking)
+                            .onRows(Book.class, (count, rows, book, meta) -> {
+                                book.seats().forEach(seat -> rows.call(new Take(seat, book.booking())));
+                                return Applied.of(count + book.seats().size());
+                            }))
+            .build();
+    private static final Replica<Entities<String>> GROUP = TestNode.NODE.start(Group.of("seats", MACHINE));
+    private static final GroupClient SHARDS = TestNode.NODE.start(
+            ShardedGroup.of("sharded-seats", MACHINE, ShardSettings.ofShards(2).withReplicationFactor(1)));
+
+    AtomicCommandsTest() {
+        join(GROUP.ready());
+        join(SHARDS.ready());
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
+    @Test
+    void ofTwoRacingBookingsExactlyOneSucceedsAndAWaiterSeesAllOfIt() {
+        for (int race = 0; race < 20; race++) {
+            String a = race + "/A";
+            String b = race + "/B";
+            var seen = SHARDS.await(new Holders(a, b), holders -> !holders.isEmpty(), LONG);
+            var results = Stream.of(
+                            new Book(race + "/1", List.of(a, b)),
+                            new Book(race + "/2", race % 2 == 0 ? List.of(a, b) : List.of(b, a)))
+                    .parallel()
+                    .map(book -> SHARDS.ask(book, LONG)
+                            .handle((done, failure) ->
+                                    failure == null ? book.booking().repeat(2) : failure.toString()))
+                    .toList();
+
+            assertThat(results)
+                    .map(AtomicCommandsTest::join)
+                    .satisfiesExactlyInAnyOrder(
+                            winner -> assertThat(winner).isEqualTo(join(seen)),
+                            loser -> assertThat(loser).contains("It is taken."));
+        }
+    }
+
+    @Test
+    void aCalledFoldAndAWatcherSeeTheCaller() {
+        long before = join(GROUP.readLocal(Entities::size)).index();
+        Book book = new Book("watched/1", List.of("watched/A"));
+        join(GROUP.ask("key", new FromCaller<>("ann", book), LONG));
+
+        assertThat(join(GROUP.query(new Holder("watched/A"), LONG))).isEqualTo("ann");
+        Changed changed = join(GROUP.watch(before + 1).runWith(Sink.head(), TestNode.NODE.system()));
+        assertThat(changed.command()).isEqualTo(book);
+        assertThat(changed.meta().caller()).contains("ann");
+    }
+
+    @Test
+    void aRefusedCallIsABadRequestThatNamesItsCauseButNoKey() throws IOException {
+        try (HttpServer server = TestNode.empty(SHARDS, "")
+                .command(Book.class)
+                .query(Holders.class)
+                .bind()) {
+            for (Wire.Reply reply : List.of(
+                    Wire.post(server.port(), "/book", "{\"booking\":\"x/1\",\"seats\":[\"x/A\",\"y/A\"]}"),
+                    Wire.get(server.port(), "/holders?one=x/A&other=y/A"))) {
+                assertThat(reply.status()).isEqualTo(400);
+                assertThat(reply.body())
+                        .contains("its entity is in another partition.")
+                        .doesNotContain("y/A");
+            }
+        }
+        assertThat(join(SHARDS.query(new Holder("x/A"), LONG))).isEmpty();
+    }
+}

@@ -1,0 +1,34 @@
+package io.murmuration.testkit.mutants;
+
+import java.util.List;
+
+/** Bugs in calls between entities. */
+final class CallMutants {
+    private static final String SOURCE = "atomic commands";
+    private static final String CALLS = "io.murmuration.machine.CallsTest#";
+
+    private CallMutants() {}
+
+    static List<Mutant> all() {
+        return List.of(
+                Mutant.of("ignored rejection of a call", SOURCE, "a transfer is half applied")
+                        .patch("machine/EntityFold.java", "null : calls.rejection()", "null : null")
+                        .caughtByUnitTest(CALLS + "aRejectionAnywhereDiscardsEverything"),
+                Mutant.of("rejection keeps earlier calls", SOURCE, "a rejected booking holds seats")
+                        .patch("machine/EntityFold.java", "rows.rollBackTo(state);", "")
+                        .caughtByUnitTest(CALLS + "aRejectionAnywhereDiscardsEverything"),
+                Mutant.of("call reaches a running fold", SOURCE, "that fold overwrites the change")
+                        .patch("machine/internal/Calls.java", "running = running.rows.caller", "running = null")
+                        .caughtByUnitTest(CALLS + "noCallReachesARunningFold"),
+                Mutant.of("calls share a step", SOURCE, "two orders get one id")
+                        .patch("machine/internal/Calls.java", "atStep(meta, root.steps)", "atStep(meta, 1)")
+                        .caughtByUnitTest(CALLS + "eachStepHasItsOwnIdsAndRandomNumbers"),
+                Mutant.of("calls share an incarnation", SOURCE, "an entity gets its predecessor's answer")
+                        .patch("machine/internal/Incarnations.java", "deletion.step()", "0")
+                        .caughtByUnitTest(CALLS + "aKeyThatIsDeletedTwiceInOneEntryTellsItsSendersApart"),
+                Mutant.of("caller owns the effects of its calls", SOURCE, "an export lists them under another entity")
+                        .patch("core/apply/ManagedTables.java", "rows.emittedBy(called);", "")
+                        .caughtByUnitTest("io.murmuration.testkit.sim.node.LoggedCallsTest"
+                                + "#effectsBelongToTheirFoldsAndKeysToTheAddressedEntity"));
+    }
+}
