@@ -11,7 +11,7 @@ import java.util.Map;
  * What a machine has declared with {@code EntityBuilder#calling}.
  *
  * @param commands the {@link Fold} of each command
- * @param queries the {@link EntityQuery} or {@link PageQuery} of each query
+ * @param queries the {@link KeyedQuery} or {@link PageQuery} of each query
  */
 @SuppressWarnings("deprecation") // the entity types of machine.spi are deprecated for users only
 public record CallTargets(Map<Class<?>, Object> commands, Map<Class<?>, Object> queries) {
