@@ -59,6 +59,7 @@ final class AtomicCommandsTest {
                 .onRows(Book.class, Booking::book)
                 .answeringRows(Sold.class, Sold::show, (none, rows, sold) -> sold.count(rows))
                 .kind("seats", seats)
+                .rejectingOnException()
                 .build();
     }
     // sample booking ends

@@ -2,12 +2,14 @@ package io.murmuration.compatibility.samples;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,9 +91,9 @@ final class HostileValues {
     /** A record for each extreme value of each component. Its other components are ordinary. */
     List<Object> hostile(Class<?> type) throws ReflectiveOperationException {
         List<Object> records = new ArrayList<>();
-        Class<?>[] components = componentsOf(type);
+        RecordComponent[] components = type.getRecordComponents();
         for (int at = 0; at < components.length; at++) {
-            for (Object extreme : valuesOf(components[at], EXTREME)) {
+            for (Object extreme : extremesOf(components[at])) {
                 Object[] arguments = ordinaryArguments(type);
                 arguments[at] = extreme;
                 create(type, arguments).ifPresent(records::add);
@@ -100,8 +102,36 @@ final class HostileValues {
         return records;
     }
 
-    private Object[] ordinaryArguments(Class<?> type) {
-        return Stream.of(componentsOf(type)).map(this::ordinaryValue).toArray();
+    private List<?> extremesOf(RecordComponent component) throws ReflectiveOperationException {
+        if (component.getType() != List.class) {
+            return valuesOf(component.getType(), EXTREME);
+        }
+        Class<?> element = elementOf(component);
+        List<Object> lists = new ArrayList<>(Arrays.asList(
+                null, List.of(), Collections.singletonList(null), Collections.nCopies(200, ordinaryElement(element))));
+        for (Object extreme : element.isRecord() ? hostile(element) : valuesOf(element, EXTREME)) {
+            lists.add(Collections.singletonList(extreme));
+        }
+        return lists;
+    }
+
+    private Object[] ordinaryArguments(Class<?> type) throws ReflectiveOperationException {
+        List<Object> arguments = new ArrayList<>();
+        for (RecordComponent component : type.getRecordComponents()) {
+            arguments.add(
+                    component.getType() == List.class
+                            ? List.of(ordinaryElement(elementOf(component)))
+                            : ordinaryValue(component.getType()));
+        }
+        return arguments.toArray();
+    }
+
+    private Object ordinaryElement(Class<?> type) throws ReflectiveOperationException {
+        return type.isRecord() ? ordinary(type).orElseThrow() : ordinaryValue(type);
+    }
+
+    private static Class<?> elementOf(RecordComponent list) {
+        return (Class<?>) ((ParameterizedType) list.getGenericType()).getActualTypeArguments()[0];
     }
 
     private Object ordinaryValue(Class<?> type) {
